@@ -85,17 +85,20 @@ pub fn range_of(changes: &Changes) -> Option<DiffRange> {
 /// # Errors
 /// [`Error::Store`] when the store cannot be read.
 pub async fn last_turn(queue: &Queue, changes: &Changes) -> Result<Option<DiffRange>, Error> {
-    let Worktree { task_id, tree_id, repository, base, .. } = &changes.worktree;
+    let Worktree { task_id, tree_id, repository, .. } = &changes.worktree;
     let Some(whole) = changes.range.clone().filter(|_| task_id != tree_id) else { return Ok(None) };
     let mut turns = queue.conversation(task_id).await?;
     turns.truncate(turns.iter().position(|turn| turn.task.id == *task_id).map_or(0, |at| at + 1));
     let reply = turns.iter().rposition(|turn| !turn.is_repair && turn.task.retry_of.is_none());
-    let ids: Vec<String> =
-        turns.into_iter().take(reply.unwrap_or(0)).map(|it| it.task.id).collect();
+    let ids: Vec<String> = turns.into_iter().map(|turn| turn.task.id).collect();
+    let (before, since) = ids.split_at(reply.unwrap_or(0));
     let mut trees = queue.worktrees(ids.clone()).await?;
-    let earlier = ids.iter().rev().find_map(|id| trees.remove(id));
+    let base = since.iter().find_map(|id| trees.remove(id)).map(|tree| tree.base);
+    let earlier = before.iter().rev().find_map(|id| trees.remove(id));
     // A reply to work that the user has taken starts from a new base.
-    let Some(earlier) = earlier.filter(|tree| tree.base == *base) else { return Ok(None) };
+    let Some(earlier) = earlier.filter(|tree| base.as_ref() == Some(&tree.base)) else {
+        return Ok(None);
+    };
     let repository = repository.clone();
     let read = move || Repository::read(&repository)?.changes_after(&earlier.head, &whole);
     Ok(off_thread(read).await.ok().and_then(Result::ok).flatten())

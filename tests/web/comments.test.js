@@ -30,7 +30,7 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   t.after(() => browser.close().then(() => night.stop()));
   const url = await (await night.run(QUEUE)).open();
   const [{ origin }, page] = [new URL(url), await browser.newPage({ viewport: { width, height: isPhone ? 664 : 860 }, hasTouch: isPhone })];
-  page.setDefaultTimeout(Number(process.env.T ?? 90_000));
+  page.setDefaultTimeout(90_000);
   page.on('pageerror', error => faults.push(error.message));
   page.on('console', message => message.type() === 'error' && faults.push(message.text()));
 
@@ -90,11 +90,11 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   await (isPhone ? page.getByRole('button', { name: 'Reply' }).tap() : press('r Control+Enter'));
   await page.locator('.turn', { hasText: 'Only admins may refund now' }).getByText('Check passed').waitFor();
   await page.getByRole('link', { name: 'Last turn 2 files' }).waitFor();
-  assert.equal(await night.sh('cat ~/reply'), REPLY);
+  assert.equal((await night.sh('cat ~/reply')).split('\n\n---\n')[0], REPLY);
   assert.equal(await page.locator('.comment-box').count(), 0);
   await line('auth.py', 21).scrollIntoViewIfNeeded();
   await line('banner.js', 3).locator('.string').first().waitFor();
-  assert.deepEqual(await page.locator('ins mark').allTextContents(), ['=', 'admin', 'textContent']);
+  assert.deepEqual(await page.locator('ins mark').allTextContents(), ['==', 'admin', 'textContent']);
   await night.sh('leasehold wait refunds');
   await page.getByRole('link', { name: 'review the merged branch' }).waitFor();
   await inspect('last-turn');
@@ -107,7 +107,7 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   await page.getByRole('link', { name: 'review the merged branch' }).click();
   await page.getByRole('heading', { name: 'Commits 1 of 2 results reviewed' }).waitFor();
   assert.match(await page.locator('h1').innerText(), /^leasehold-merged\/main\s*check passed$/);
-  assert.deepEqual([...new Set(await page.locator('.commits b').allInnerTexts())].sort(), ['Fix the flaky login test', 'Let staff refund an order']);
+  assert.deepEqual((await page.locator('.commits b').allInnerTexts()).sort(), ['Fix the flaky login test', 'Let staff refund an order', 'Limit refunds to admins']);
   assert.deepEqual((await paths()).map(([path]) => path), ['auth.py', 'banner.js', 'login.py', 'page.html', 'api-lock.json']);
   await page.getByRole('button', { name: 'Reviewed', pressed: false }).click();
   await page.getByRole('heading', { name: '2 of 2 results reviewed' }).waitFor();

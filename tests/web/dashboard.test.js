@@ -209,6 +209,7 @@ test('on a phone, a diff is read and a reply adds to its branch', async () => {
   await page.waitForURL(url => !url.pathname.endsWith(id));
   await page.getByText('git merge leasehold/cookie', { exact: true }).waitFor();
   await file('logout.rs').getByText('+Do the same for logout').waitFor();
+  await page.getByRole('link', { name: 'All turns' }).click();
   await file('login.rs').waitFor();
   assert.equal(sh('git show leasehold/cookie:logout.rs; git status --porcelain'), 'Do the same for logout\n');
   await page.getByRole('button', { name: 'Merge' }).click();

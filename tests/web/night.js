@@ -72,7 +72,7 @@ const TURNS = {
   ],
   'Address these 2 review comments': [
     String.raw`printf %s "$prompt" >~/reply; sed -i 's/!= "guest"/== "admin"/' auth.py; sed -i 's/innerHTML/textContent/' banner.js`,
-    'Only admins may refund now, and the banner is set as text.', 0.22,
+    'Only admins may refund now, and the banner is set as text.\n\nCOMMIT SUBJECT: Limit refunds to admins\nOUTCOME: done', 0.22,
   ],
   'refunds': [
     'cp -r ~/refunds/. .',

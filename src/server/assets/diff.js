@@ -76,9 +76,11 @@ async function loadLines(file) {
 async function loadColours(file) {
   const code = await fetchCode(uncoloured.get(file).shift()).catch(() => null);
   const coloured = new Map([...code?.children ?? []].map(row => [rowKey(row), row]));
-  for (const row of file.querySelectorAll(ROW)) {
+  // New contents would end a selection of text. The test forces a layout, so it must not alternate with the changes.
+  const rows = [...file.querySelectorAll(ROW)].filter(row => getSelection().isCollapsed || !getSelection().containsNode(row, true));
+  for (const row of rows) {
     const parts = coloured.get(rowKey(row))?.childNodes;
-    if (parts && !getSelection().containsNode(row, true)) row.replaceChildren(...parts);
+    if (parts) row.replaceChildren(...parts);
   }
 }
 

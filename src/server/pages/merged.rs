@@ -88,7 +88,7 @@ pub(super) async fn page(
             div.review data-part="merged" {
                 @match &found {
                     Some((review, listing)) => (summary(review, listing, reader)),
-                    None => div {
+                    None => div.card.first {
                         h1 { "Nothing to take" }
                         p.soft { "This merged branch has no work that your own branch lacks. " a href=(report::PATH) { "Open the report" } }
                     },
@@ -118,6 +118,10 @@ fn summary(review: &MergedReview, listing: &Listing, reader: &Reader) -> Markup 
         }
         @if let Some(warning) = &branch.warning { p.cut.remark { (with_code(warning)) } }
         @for name in &branch.earlier_versions { p.cut { "It has an earlier version of " (harmless(name)) "." } }
+        dl.card.take {
+            dt { "Take it" } dd { (copyable(&branch.command())) }
+            dt { "Describe it" } dd { (copyable("leasehold diff --merged --description")) span.soft { " for a pull request" } }
+        }
         div.outcome {
             section.card.result.commits aria-label="Commits" {
                 h2 { "Commits " span { (progress(review)) } }
@@ -126,10 +130,6 @@ fn summary(review: &MergedReview, listing: &Listing, reader: &Reader) -> Markup 
             section.card.branch aria-label="Branch" {
                 h2 { "Changes " (diff::size(stat)) }
                 (diff::file_list(listing))
-                dl {
-                    dt { "Take it" } dd { (copyable(&branch.command())) }
-                    dt { "Describe it" } dd { (copyable("leasehold diff --merged --description")) }
-                }
             }
         }
     }

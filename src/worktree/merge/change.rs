@@ -85,15 +85,13 @@ impl Repository {
         whole: &DiffRange,
     ) -> Result<Option<DiffRange>> {
         let DiffRange { from, to, .. } = whole;
-        if self.git.is_ancestor(earlier, from).unwrap_or(false) {
-            return Ok(None);
-        }
         // The start may be a temporary commit that only the reader of the whole diff can see.
         let start = match self.can_merge && !self.git.is_ancestor(from, earlier).unwrap_or(true) {
             true => self.merge(None, [earlier, from])?.files,
             false => earlier.into(),
         };
-        Ok(Some(DiffRange::new(&self.git, &start, to)))
+        let is_whole = self.files_of(from).ok() == Some(self.files_of(&start)?);
+        Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, to)))
     }
 
     /// The base of work, with what `heads` have taken in from the base branch, a base task or the merged branch. `None` if

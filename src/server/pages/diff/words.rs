@@ -57,12 +57,14 @@ fn compare(old: &str, new: &str, deadline: Instant) -> Option<(usize, [Changed; 
     (percent >= 40).then_some((percent, changed))
 }
 
-/// Splits a line into words, runs of spaces, and single other characters.
+/// Splits a line into words, runs of spaces, operators such as `!=`, and single other characters.
 fn split(mut line: &str) -> Vec<&str> {
     let is_letter = |c: char| c.is_alphanumeric() || c == '_';
     let next = || {
         let first = line.chars().next()?;
-        let continues = |c: char| is_letter(first) && is_letter(c) || first == ' ' && c == ' ';
+        let both = |set: &str, c: char| set.contains(first) && set.contains(c);
+        let continues =
+            |c: char| is_letter(first) && is_letter(c) || both(" ", c) || both("=!<>&|", c);
         let end = line.find(|c| !continues(c)).unwrap_or(line.len()).max(first.len_utf8());
         let word;
         (word, line) = line.split_at(end);
