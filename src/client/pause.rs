@@ -96,7 +96,8 @@ impl Queue {
     /// # Errors
     /// As [`Queue::select`]. Nothing was resumed then.
     pub async fn resume_many(&self, selection: &Selection) -> Result<ChangeReport, Error> {
-        self.set_paused(selection, None).await
+        // The name of a paused agent means its reply, once there is one.
+        self.set_paused(&selection.with_turns(), None).await
     }
 
     /// Lists the paused tasks and batches, oldest pause first.

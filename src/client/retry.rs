@@ -20,6 +20,7 @@ use super::worktrees::Origins;
 use super::{Draft, NewTask, Queue};
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::batch::Columns;
+use crate::domain::capability::is_paused;
 use crate::domain::pruning::Pruning;
 use crate::domain::reason::ReasonCode;
 use crate::domain::redrive::{NewTry, REMOVED, RedriveRefusal};
@@ -578,6 +579,9 @@ impl Queue {
         let may_differ = !env.is_empty() || is_refilled || options.changes_what_runs();
         let original =
             may_differ.then(|| as_submitted(task.clone(), stored.clone()).ok()).flatten();
+        // The user has asked for another task, so a dependent that was never resumed must not start.
+        let needs = task.required_capabilities.as_ref().map(|text| text.0.as_str());
+        let is_held = !is_selected && is_paused(needs);
         let mut new = match options.replacement.clone().filter(|_| is_selected) {
             Some(draft) => {
                 let mut new = draft.task;
@@ -602,6 +606,9 @@ impl Queue {
         }
         if let Some((original, _)) = original {
             new.record_changes(&original, template);
+        }
+        if is_held {
+            new = new.hold();
         }
         let mut submit = match is_selected && options.changes_what_runs() {
             true => self.shared.checked_among(new, &mut renewed.rechecks)?,

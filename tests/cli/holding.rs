@@ -48,6 +48,19 @@ fn a_held_task_starts_only_after_its_resume() {
 }
 
 #[test]
+fn a_hold_survives_the_retry_of_a_dependency_and_a_reply() {
+    let desk = Desk::new();
+    desk.sh("leasehold start; leasehold add --hold -n build 'test -e ok'
+        leasehold add --hold -n ship --after-task build true
+        leasehold add --hold -n rows --after-task build --each n=1 true {n}
+        leasehold resume build; leasehold wait ship rows || true
+        touch ok; leasehold retry build; leasehold wait build; leasehold add -wn later true");
+    assert_eq!(listed(&desk, "queued"), ["rows.1 paused", "ship paused"]);
+    desk.sh("leasehold agent claude --hold -n talk --in-place hello; leasehold reply talk more
+        leasehold resume ship rows talk; leasehold wait ship rows talk --timeout 60s");
+}
+
+#[test]
 fn an_append_holds_only_its_own_rows() {
     let desk = Desk::new();
     let append =

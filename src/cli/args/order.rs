@@ -9,7 +9,7 @@ use crate::cli::output::failure::Failure;
 pub(crate) struct OrderOptions {
     /// Queue it paused, until `leasehold resume NAME`
     ///
-    /// It keeps its place in the queue. Its retries and replies are not held. With --append, only the new rows are held.
+    /// It keeps its place in the queue. `retry` and `reply` do not hold their new task, but it stays held when a task that it waits for is retried. With --append, only the new rows are held.
     #[arg(long, alias = "paused")]
     hold: bool,
     /// Start when this task has completed. Can be repeated

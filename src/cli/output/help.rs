@@ -49,6 +49,7 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "timeout",
             "max_failures",
             "next",
+            "hold",
             "wait",
             "follow",
         ],

@@ -86,7 +86,7 @@ impl Appended {
 
     /// Names the given rows that have no result, and were not queued again.
     pub fn warnings(&self) -> Vec<String> {
-        const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, change its row";
+        const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, queue it outside the batch";
         let mut groups: BTreeMap<_, Vec<&TaskRef>> = BTreeMap::new();
         for row in &self.known {
             let group = match row.status {
@@ -111,7 +111,9 @@ impl Appended {
         let ticked = listed(&self.ticked)
             .map(|names| format!("queued although ticked: {names}; cancel what is done"));
         let advice = match self.is_of_agents {
-            true => "`leasehold reply TASK` passes it on",
+            true => {
+                "you can paste it into `leasehold reply TASK TEXT`, or before the start into `leasehold edit TASK --prompt TEXT`"
+            }
             false => "`leasehold edit TASK` or `leasehold retry TASK` takes another command",
         };
         let edited = listed(&self.edited).map(|names| {

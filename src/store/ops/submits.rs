@@ -385,6 +385,7 @@ impl Submit {
     pub(super) fn is_ordinary(&self) -> bool {
         self.spec.idempotency_key.is_none()
             && self.stdin.is_none()
+            && !self.is_paused()
             && self.settings.reply_to().is_none()
             && self.spec.action_kind != merge::KIND
     }
