@@ -8,8 +8,8 @@ pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::resources::size_warnings;
 pub use crate::client::review::{
-    MergedCommit, MergedResult, MergedReview, Reviewed, last_turn, mark_reviewed, merged_branches,
-    merged_review, range_of, reviewed,
+    MergedCommit, MergedResult, MergedReview, Reviewed, drafts, last_turn, mark_reviewed,
+    merged_branches, merged_review, range_of, reviewed, save_draft,
 };
 pub use crate::client::studio::{
     account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
@@ -28,7 +28,7 @@ pub use crate::process::signals::of_program::{die_of, with_terminal_signals_bloc
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
     DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,
-    checks_directory, git_command, included_files, lacks_packages,
+    checks_directory, git_command, has_uncommitted, included_files, lacks_packages,
 };
 
 /// The same queue for showing tasks: on PostgreSQL it reads only the beginning of large arguments, and no standard input.

@@ -1,4 +1,4 @@
-//! Reviewing results: the changes of the last turn, the user's marks, and a merged branch as a whole.
+//! Reviewing results: the changes of the last turn, the user's marks and drafts, and a merged branch as a whole.
 
 use std::collections::HashMap;
 
@@ -9,8 +9,17 @@ use crate::domain::secret::masked;
 use crate::domain::worktree::Worktree;
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
-use crate::store::ops::{MarkReviewed, reviewed_commits, stored_results, work_items};
+use crate::store::ops::{SetNote, notes, stored_results, work_items};
 use crate::worktree::{DiffRange, Logged, Repository};
+
+/// The name of the note with the reviewed commit.
+const MARK: &str = "mark";
+
+/// The reviewed commit of each tree that has one.
+async fn marks(queue: &Queue) -> Result<HashMap<String, String>, Error> {
+    let marks = queue.read(notes(MARK.into())).await?;
+    Ok(marks.into_iter().map(|((tree_id, _), commit)| (tree_id, commit)).collect())
+}
 
 /// Whether the user has reviewed a result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,6 +65,8 @@ pub struct MergedCommit {
     pub subject: String,
     /// Absent for a revert, a reverted result and a commit by hand.
     pub result: Option<MergedResult>,
+    /// Whether the user has committed it on the merged branch.
+    pub is_by_hand: bool,
 }
 
 /// The result that a commit brings. After a reply, two commits have the same one.
@@ -79,12 +90,15 @@ pub fn range_of(changes: &Changes) -> Option<DiffRange> {
     changes.range.clone()
 }
 
-/// The changes since the user's last reply, with the repairs that followed it. `None` if the whole diff has nothing else, or git
-/// cannot tell.
+/// The changes since the user's last reply, with the repairs that followed it, and whether the commit before them was reviewed.
+/// `None` if the whole diff has nothing else, or git cannot tell.
 ///
 /// # Errors
 /// [`Error::Store`] when the store cannot be read.
-pub async fn last_turn(queue: &Queue, changes: &Changes) -> Result<Option<DiffRange>, Error> {
+pub async fn last_turn(
+    queue: &Queue,
+    changes: &Changes,
+) -> Result<Option<(DiffRange, bool)>, Error> {
     let Worktree { task_id, tree_id, repository, .. } = &changes.worktree;
     let Some(whole) = changes.range.clone().filter(|_| task_id != tree_id) else { return Ok(None) };
     let mut turns = queue.conversation(task_id).await?;
@@ -99,9 +113,15 @@ pub async fn last_turn(queue: &Queue, changes: &Changes) -> Result<Option<DiffRa
     let Some(earlier) = earlier.filter(|tree| base.as_ref() == Some(&tree.base)) else {
         return Ok(None);
     };
-    let repository = repository.clone();
+    let (repository, was_reviewed) =
+        (repository.clone(), reviewed(queue, &earlier).await? == Reviewed::Yes);
     let read = move || Repository::read(&repository)?.changes_after(&earlier.head, &whole);
-    Ok(off_thread(read).await.ok().and_then(Result::ok).flatten())
+    Ok(off_thread(read)
+        .await
+        .ok()
+        .and_then(Result::ok)
+        .flatten()
+        .map(|range| (range, was_reviewed)))
 }
 
 /// Whether the commit `head` of this worktree was reviewed.
@@ -109,8 +129,7 @@ pub async fn last_turn(queue: &Queue, changes: &Changes) -> Result<Option<DiffRa
 /// # Errors
 /// [`Error::Store`] when the store cannot be read.
 pub async fn reviewed(queue: &Queue, tree: &Worktree) -> Result<Reviewed, Error> {
-    let marks = queue.read(reviewed_commits(vec![tree.tree_id.clone()])).await?;
-    Ok(Reviewed::of(&marks, &tree.tree_id, &tree.head))
+    Ok(Reviewed::of(&marks(queue).await?, &tree.tree_id, &tree.head))
 }
 
 /// Marks the commit that the user has read of a task's work as reviewed. Without a commit, removes the mark.
@@ -130,7 +149,35 @@ pub async fn mark_reviewed(
             InvalidArgument { what: "a review", given: "without a result".into(), rule }.into()
         );
     };
-    Ok(queue.write(MarkReviewed { tree_id: tree.tree_id, commit: commit.map(Into::into) }).await?)
+    Ok(queue
+        .write(SetNote { task_id: tree.tree_id, name: MARK.into(), value: commit.map(Into::into) })
+        .await?)
+}
+
+/// Reads the unsent parts of an author's replies, by the id of the conversation's first task and the name of the part.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn drafts(
+    queue: &Queue,
+    author: &str,
+) -> Result<HashMap<(String, String), String>, Error> {
+    Ok(queue.read(notes(format!("draft {author}/"))).await?)
+}
+
+/// Stores one part of a draft, or without a value removes it.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be written.
+pub async fn save_draft(
+    queue: &Queue,
+    author: &str,
+    task_id: &str,
+    part: &str,
+    value: Option<&str>,
+) -> Result<(), Error> {
+    let name = format!("draft {author}/{part}");
+    Ok(queue.write(SetNote { task_id: task_id.into(), name, value: value.map(Into::into) }).await?)
 }
 
 /// Reads the merged branches with work that the user has not taken. If the queue's directory is in a repository, only those of
@@ -166,8 +213,7 @@ pub async fn merged_review(
         Err(error) => return Ok(Err(error.to_string())),
     };
     let works = || logged.iter().filter_map(|commit| commit.work.as_ref());
-    let marks =
-        queue.read(reviewed_commits(works().map(|it| it.tree_id.clone()).collect())).await?;
+    let marks = marks(queue).await?;
     let items = queue.read(work_items(works().map(|it| it.task_id.clone()).collect())).await?;
     let result = |Work { name, tree_id, task_id, head, .. }: Work| MergedResult {
         title: items.get(&task_id).filter(|item| item.is_agent).map(|item| item.title.clone()),
@@ -176,10 +222,15 @@ pub async fn merged_review(
         name,
         head,
     };
-    let commit = |Logged { id, subject, work }: Logged| {
+    let commit = |Logged { id, subject, work, is_by_hand }: Logged| {
         let result = work.map(result);
         let title = || result.as_ref().map(|it| it.title.as_ref().unwrap_or(&it.name).clone());
-        MergedCommit { id, subject: masked(&subject.or_else(title).unwrap_or_default()), result }
+        MergedCommit {
+            id,
+            subject: masked(&subject.or_else(title).unwrap_or_default()),
+            result,
+            is_by_hand,
+        }
     };
     Ok(Ok(MergedReview { branch, commits: logged.into_iter().map(commit).collect(), range }))
 }

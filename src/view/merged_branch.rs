@@ -34,7 +34,7 @@ pub(crate) fn progress(review: &MergedReview) -> String {
     format!("{done} of {} reviewed", plural(results.len(), "result"))
 }
 
-/// Markdown with a line for each result. The line keeps the title of the work, since that may name an issue.
+/// Markdown with a line for each result and each commit by hand. The line keeps the title of the work, since that may name an issue.
 pub(crate) fn description(review: &MergedReview) -> String {
     let (repository, home) = (&review.branch.repository, std::env::var("HOME").unwrap_or_default());
     let text = |text: &str| escaped(&without_paths(&harmless(text), repository, &home));
@@ -46,7 +46,12 @@ pub(crate) fn description(review: &MergedReview) -> String {
         .branch
         .is_sound()
         .then_some("\nThe checks passed with all of these changes together.\n");
-    results(review).into_iter().map(line).chain(check.map(Into::into)).collect()
+    let by_hand = review
+        .commits
+        .iter()
+        .filter(|it| it.is_by_hand)
+        .map(|it| format!("- {}\n", text(&it.subject)));
+    results(review).into_iter().map(line).chain(by_hand).chain(check.map(Into::into)).collect()
 }
 
 /// Makes paths in the repository relative, and leaves only the file name of other local paths.

@@ -54,6 +54,7 @@ pub(crate) use inspect::Inspection;
 pub use merge::REBASED;
 pub(crate) use merge::{Foundation, Logged, Omitted, Replayed, Repository, Standing, live_diff};
 pub(crate) use open::{Request, Session, Start};
+pub use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin};
 pub use project::{INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};

@@ -55,12 +55,7 @@ pub(crate) fn find_origin(
         return Err(OriginError::NotCommitted(name));
     }
     let is_checked_out = base.is_none() || git.resolve("HEAD")?.as_ref() == Some(&commit);
-    // Only a warning depends on this, and any output is enough.
-    let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
-    // The project file is read from the checkout, so it needs no commit.
-    let status = status.into_iter().chain(["--", ":/", ":(top,exclude,glob)**/.leasehold.toml"]);
-    let has_uncommitted =
-        is_checked_out && git.beginning(status, 0).is_ok_and(|lines| !lines.is_empty());
+    let has_uncommitted = is_checked_out && has_uncommitted(directory, &[]);
     Ok(Origin {
         repository: users_checkout(repository),
         subdirectory,
@@ -68,6 +63,17 @@ pub(crate) fn find_origin(
         name,
         has_uncommitted,
     })
+}
+
+/// Whether the checkout of a directory has uncommitted changes outside of these absolute paths. Only a warning depends on it.
+pub fn has_uncommitted(directory: &Path, except: &[PathBuf]) -> bool {
+    let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
+    // The project file is read from the checkout, so it needs no commit.
+    let status = status.into_iter().chain(["--", ":/", ":(top,exclude,glob)**/.leasehold.toml"]);
+    let except = except.iter().filter_map(|path| path.strip_prefix(directory).ok()?.to_str());
+    let words =
+        status.map(str::to_owned).chain(except.map(|path| format!(":(exclude,literal){path}")));
+    Git::at(directory).timeout(TIMEOUT).beginning(words, 0).is_ok_and(|lines| !lines.is_empty())
 }
 
 /// The root of the user's checkout that a directory belongs to, and the directory relative to it.

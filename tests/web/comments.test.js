@@ -29,7 +29,7 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   const [night, isPhone, faults, browser] = [new Night(), width < 720, [], await launch()];
   t.after(() => browser.close().then(() => night.stop()));
   const url = await (await night.run(QUEUE)).open();
-  const [{ origin }, page] = [new URL(url), await browser.newPage({ viewport: { width, height: isPhone ? 664 : 860 }, hasTouch: isPhone })];
+  const page = await browser.newPage({ viewport: { width, height: isPhone ? 664 : 860 }, hasTouch: isPhone });
   page.setDefaultTimeout(90_000);
   page.on('pageerror', error => faults.push(error.message));
   page.on('console', message => message.type() === 'error' && faults.push(message.text()));
@@ -48,8 +48,8 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   const paths = () => page.locator('.file').evaluateAll(files => files.map(({ dataset, open }) => [dataset.path, open]));
 
   await page.goto(url);
-  await page.waitForURL(`${origin}/report`);
-  await page.goto(`${origin}/tasks/refunds`);
+  await page.getByRole('link', { name: 'refunds', exact: true }).first().click();
+  await page.waitForURL(/tasks/);
   assert.deepEqual(await paths(), [['auth.py', true], ['banner.js', true], ['page.html', true], ['api-lock.json', false]]);
   await line('auth.py', 21).scrollIntoViewIfNeeded();
   await line('auth.py', 21).locator('.keyword', { hasText: 'return' }).waitFor();
@@ -71,6 +71,13 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   await page.getByLabel('Reply in the same session').fill('Nearly there.');
   await page.reload();
   await page.getByText('2 comments will be sent').waitFor();
+  // The next `open` has another port, and so another storage in the browser.
+  await page.evaluate(() => saveDraft());
+  await page.goto('about:blank');
+  const again = await night.open();
+  await page.goto(again);
+  await page.locator('p', { hasText: 'You have an unsent reply' }).getByRole('link', { name: 'refunds' }).click();
+  await page.getByText('2 comments will be sent').waitFor();
   assert.equal(await line('auth.py', 21).locator('+ .comment-box textarea').inputValue(), FIRST);
   await file('auth.py').evaluate(file => file.scrollIntoView());
   await line('banner.js', 1).locator('.keyword').first().waitFor();
@@ -83,6 +90,7 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   await file('api-lock.json').getByRole('link', { name: /Show more: 7.?000 lines/ }).waitFor();
   await page.getByRole('link', { name: 'Hide whitespace' }).click();
   await page.getByRole('link', { name: 'Show whitespace' }).waitFor();
+  await file('auth.py').getByRole('link', { name: 'Show 13 unchanged lines' }).waitFor();
   await file('page.html').scrollIntoViewIfNeeded();
   await file('page.html').getByText('Only whitespace has changed.').waitFor();
   await file('page.html').getByRole('button', { name: 'Viewed' }).click();
@@ -99,7 +107,7 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   await page.getByRole('link', { name: 'review the merged branch' }).waitFor();
   await inspect('last-turn');
   await page.getByRole('link', { name: 'All turns 4 files' }).click();
-  await page.waitForURL(/all_turns/);
+  await page.waitForURL(/all_turns=true/);
   assert.deepEqual((await paths()).filter(([, open]) => open).map(([path]) => path), ['auth.py', 'banner.js']);
   await (isPhone ? page.getByRole('button', { name: 'Reviewed' }).tap() : press('v'));
   await page.getByRole('button', { name: 'Reviewed', pressed: true }).waitFor();
@@ -109,11 +117,30 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   assert.match(await page.locator('h1').innerText(), /^leasehold-merged\/main\s*check passed$/);
   assert.deepEqual((await page.locator('.commits b').allInnerTexts()).sort(), ['Fix the flaky login test', 'Let staff refund an order', 'Limit refunds to admins']);
   assert.deepEqual((await paths()).map(([path]) => path), ['auth.py', 'banner.js', 'login.py', 'page.html', 'api-lock.json']);
-  await page.getByRole('button', { name: 'Reviewed', pressed: false }).click();
+  await page.getByRole('button', { name: 'Mark reviewed' }).click();
   await page.getByRole('heading', { name: '2 of 2 results reviewed' }).waitFor();
   await inspect('merged');
   assert.equal(await night.sh(`${await page.locator('.copy').first().innerText()} >/dev/null; grep -c '== "admin"' auth.py`), '2');
   await page.reload();
   await page.getByRole('heading', { name: 'Nothing to take' }).waitFor();
   assert.deepEqual(faults, []);
+});
+
+test('a comment follows its line, and a turn that nobody has seen is not left out', async t => {
+  const [night, browser] = [new Night(), await launch()];
+  t.after(() => browser.close().then(() => night.stop()));
+  const url = await (await night.run(`leasehold agent claude --name refunds 'Add refunds'`)).open();
+  const page = await browser.newPage();
+  page.setDefaultTimeout(90_000);
+  await page.goto(url);
+  await page.getByRole('link', { name: 'refunds', exact: true }).first().click();
+  await page.waitForURL(/tasks/);
+  for (const number of [20, 21]) {
+    await page.locator(`.file[data-path="auth.py"] ins[data-n="${number}"]`).click({ position: { x: 30, y: 8 } });
+    await page.keyboard.type('Why?');
+  }
+  await night.sh(`leasehold reply refunds 'Add a header'; leasehold wait refunds`);
+  await page.locator('.turns [aria-current]', { hasText: 'All turns' }).waitFor();
+  await page.getByLabel('Comment on auth.py, line 21', { exact: true }).waitFor();
+  await page.getByLabel('Comment on auth.py, line 21 of an earlier version').waitFor();
 });

@@ -74,6 +74,7 @@ const TURNS = {
     String.raw`printf %s "$prompt" >~/reply; sed -i 's/!= "guest"/== "admin"/' auth.py; sed -i 's/innerHTML/textContent/' banner.js`,
     'Only admins may refund now, and the banner is set as text.\n\nCOMMIT SUBJECT: Limit refunds to admins\nOUTCOME: done', 0.22,
   ],
+  'a header': ["sed -i '1i # Shop' auth.py; sed -i s/500/900/ auth.py", 'Added.', 0.05],
   'refunds': [
     'cp -r ~/refunds/. .',
     'Added `refund`, and a banner that confirms it.\n\nCOMMIT SUBJECT: Let staff refund an order\nOUTCOME: done', 0.61,
@@ -122,6 +123,7 @@ export class Night {
 
   // Starts `leasehold open`, and returns the URL that it gives the browser.
   async open() {
+    await this.close();
     const file = join(this.home, 'url');
     writeFileSync(file, '');
     this.process = spawn('leasehold', ['open'], { env: { ...this.env, BROWSER: 'browser' }, cwd: this.home, stdio: 'ignore' });
@@ -129,8 +131,12 @@ export class Night {
     return readFileSync(file, 'utf8').trim();
   }
 
-  async stop() {
+  async close() {
     if (this.process?.kill('SIGINT')) await once(this.process, 'exit');
+  }
+
+  async stop() {
+    await this.close();
     await this.sh('leasehold stop --now');
     rmSync(this.home, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -60,3 +60,23 @@ fn the_merged_branch_lists_its_commits_and_which_version_was_reviewed() {
         assert_has(repo.says(1, &["diff", "--merged"]), "no merged branch has work");
     });
 }
+
+#[test]
+fn only_changes_that_matter_get_a_warning() {
+    in_repo(|repo| {
+        repo.with_identity();
+        let queue = |name| {
+            repo.says(0, &["add", "--merge", "-n", name, "--each", "todo.txt", "touch {line}"])
+        };
+        repo.sh("echo x >todo.txt");
+        assert!(!queue("one").contains("uncommitted"));
+        repo.sh("echo changed >a");
+        assert_has(queue("two"), "without your uncommitted changes");
+        repo.work();
+        assert_eq!(repo.says(0, &["diff", "--description"]).matches("behind").count(), 0);
+        repo.sh("git branch theirs $(git commit-tree -p main -m later main^{tree}); git branch -qu theirs");
+        assert_has(repo.says(0, &["diff", "--description"]), "main is behind its upstream");
+        repo.sh("git commit -qam unpushed");
+        assert_has(repo.says(0, &["diff", "--description"]), "main has unpushed commits");
+    });
+}

@@ -3,6 +3,8 @@
 mod command_list;
 pub(crate) mod plan;
 
+use std::path::PathBuf;
+
 use std::time::Duration;
 
 use leasehold::NewTask;
@@ -61,6 +63,15 @@ pub(crate) fn count(text: &str) -> Result<u32, &'static str> {
 impl BatchOptions {
     pub(crate) fn has_each(&self) -> bool {
         !self.each.is_empty()
+    }
+
+    /// The files that `--each` names, as absolute paths.
+    pub(crate) fn files(&self) -> Vec<PathBuf> {
+        let file = |source| match source {
+            Source::File { file, .. } => std::fs::canonicalize(file).ok(),
+            Source::Values { .. } => None,
+        };
+        self.sources().into_iter().flatten().filter_map(file).collect()
     }
 
     pub(crate) fn appends(&self) -> bool {

@@ -146,7 +146,7 @@ impl Add {
                 "hint: `leasehold agent {name} PROMPT` lets it edit files, resume after a crash and take replies"
             ));
         }
-        say_base(&queue, &id).await;
+        say_base(&queue, &id, &[]).await;
         say_why_new_task_waits(&queue, &id).await;
         self.queueing.finish(queue, &id).await
     }
@@ -247,7 +247,7 @@ impl QueueOptions {
             ));
         }
         if let Some(first) = first {
-            say_base(&queue, &first).await;
+            say_base(&queue, &first, &self.batch.files()).await;
             let name = batch.template.settings.name.as_ref().unwrap_or(&id);
             say_why_batch_waits(&queue, &first, name).await;
         }

@@ -19,7 +19,7 @@ use crate::cli::output::pager::Pager;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::{cut, harmless};
 use crate::view::patch::{self, Kind, harmless_code};
-use crate::view::worktrees::{NO_CHANGES, TaskDiff, notes};
+use crate::view::worktrees::{NO_CHANGES, Stat, TaskDiff, notes};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -61,7 +61,7 @@ pub(crate) struct Diff {
     /// Show only what has changed since your last reply
     #[arg(long, conflicts_with = "merged")]
     last_turn: bool,
-    /// Mark the result as reviewed, instead of showing it
+    /// Mark the current version as reviewed, instead of showing it
     #[arg(long, conflicts_with_all = ["merged", "stat", "name_only", "json", "last_turn"])]
     mark_reviewed: bool,
     /// Show the number of changed lines in each file
@@ -113,7 +113,7 @@ impl Diff {
             return mark(store, word, &changes.worktree).await;
         } else if self.last_turn {
             match last_turn(&queue, &changes).await? {
-                Some(range) => {
+                Some((range, _)) => {
                     (changes.diff, changes.bytes) = range.read(limit).map_err(Failure::Refused)?
                 }
                 None => failure::say(
@@ -199,7 +199,12 @@ async fn mark(store: &StoreOption, name: &str, tree: &Worktree) -> Result<(), Fa
     }
     mark_reviewed(&store.write_existing(Config::default())?, &tree.task_id, Some(&tree.head))
         .await?;
-    out::print(&format!("Marked {} as reviewed\n", harmless(name)))
+    let size = Stat::from(tree.stat).words();
+    out::print(&format!(
+        "Marked {} as reviewed, with all turns up to commit {:.7} ({size})\n",
+        harmless(name),
+        tree.head
+    ))
 }
 
 fn show(printed: &Printed<'_>, pager: Option<&Pager>) -> Result<(), Failure> {

@@ -1,7 +1,7 @@
 //! Prints the id of a new task, its base, and why it is waiting.
 
 use std::fmt::Display;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use leasehold::client::NewBatch;
 use leasehold::domain::batch::task_name;
@@ -12,7 +12,7 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
-use leasehold::internal::{SIZE, abridged, size_warnings};
+use leasehold::internal::{SIZE, abridged, has_uncommitted, size_warnings};
 use leasehold::store::Run;
 use leasehold::types::Access;
 use leasehold::{NewTask, Queue, preview};
@@ -94,7 +94,8 @@ pub(crate) async fn warn_of_stored_bill(queue: &Queue, task: &Run) {
 }
 
 /// Prints the base commit of a task's worktree on a terminal. Also warns about missing files and unexpected billing.
-pub(crate) async fn say_base(queue: &Queue, id: &str) {
+/// `inputs` are the files that the command has read, which need no commit.
+pub(crate) async fn say_base(queue: &Queue, id: &str, inputs: &[PathBuf]) {
     let queue = &abridged(queue);
     let Ok(task) = queue.task(id).await else { return };
     warn_of_stored_bill(queue, &task).await;
@@ -124,7 +125,11 @@ pub(crate) async fn say_base(queue: &Queue, id: &str) {
     let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
     let Some(origin) = options.and_then(|options| options.origin) else { return };
     let base = format!("{} ({:.7})", origin.name, origin.commit);
-    if forwarded().map_or(origin.has_uncommitted, |this| this.laptop.has_uncommitted) {
+    let is_dirty = || {
+        origin.has_uncommitted
+            && (inputs.is_empty() || has_uncommitted(origin.repository.as_ref(), inputs))
+    };
+    if forwarded().map_or_else(is_dirty, |this| this.laptop.has_uncommitted) {
         failure::say(&format!(
             "warning: the worktree starts from {base}, without your uncommitted changes"
         ));

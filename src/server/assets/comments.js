@@ -3,8 +3,6 @@
 
 const MAX_QUOTED = 40;
 const replyBox = () => document.querySelector('[data-draft]:enabled');
-// All turns of a conversation share its draft. Each comment has its own key, so that two tabs do not overwrite each other.
-const draftKey = name => `draft ${document.querySelector('[data-draft]')?.dataset.draft} ${name}`;
 
 // The comments by their key. Each has its `saved` data and its `box`.
 const comments = new Map();
@@ -33,12 +31,15 @@ function moveCursor(stop, { extend, preventScroll } = {}) {
   if (!preventScroll) stop.scrollIntoView({ block: 'nearest' });
 }
 
+const fileAt = path => document.querySelector(`.diff > .file[data-path="${CSS.escape(path)}"]`);
+
 // Removed lines have only the numbers of the old file, so they count only if nothing else is selected.
-function linesInWords({ rows }) {
+function linesInWords({ rows, path, blob }) {
   const kept = rows.filter(row => !row.text.startsWith('-'));
   const numbers = (kept.length ? kept : rows).map(row => row.n);
   const span = numbers.length > 1 ? `lines ${numbers[0]}-${numbers.at(-1)}` : `line ${numbers[0]}`;
-  return kept.length ? span : `removed ${span}`;
+  const isOutdated = kept.length && (fileAt(path)?.dataset.blob ?? blob) !== blob;
+  return `${kept.length ? '' : 'removed '}${span}${isOutdated ? ' of an earlier version' : ''}`;
 }
 
 function quote({ rows }) {
@@ -59,12 +60,11 @@ function replyText(text, written) {
 }
 
 function addComment(key, saved) {
-  const place = `${saved.path}, ${linesInWords(saved)}`;
-  const input = create('textarea', { value: saved.text, rows: 2, ariaLabel: `Comment on ${place}` });
+  const input = create('textarea', { value: saved.text, rows: 2 });
   input.placeholder = matchMedia('(hover: none)').matches ? 'Comment, or tap another line to extend' : 'Comment';
   const [finish, remove] = ['Done', 'Delete'].map(name => create('button', { type: 'button', className: 'small' }, name));
   const box = create('div', { className: 'comment-box' },
-    create('p', { className: 'soft' }, place), create('pre', {}, quote(saved)), input, create('div', { className: 'buttons' }, remove, finish));
+    create('p', { className: 'soft' }), create('pre', {}, quote(saved)), input, create('div', { className: 'buttons' }, remove, finish));
   box.dataset.own = '';
   const comment = { key, saved, box, input, rows: [] };
   const leave = shouldDelete => {
@@ -75,7 +75,7 @@ function addComment(key, saved) {
   };
   input.addEventListener('input', () => {
     saved.text = input.value;
-    remember(key, isWritten(comment) ? saved : undefined);
+    setDraft(key, isWritten(comment) ? saved : null);
     countComments();
   });
   input.addEventListener('keydown', event => {
@@ -89,7 +89,7 @@ function addComment(key, saved) {
 
 function deleteComment({ key, box }) {
   comments.delete(key);
-  remember(key, undefined);
+  if (draft.get(key)) setDraft(key);
   box.remove();
   placeComments();
 }
@@ -100,20 +100,35 @@ function commentOnSelection() {
   const same = [...comments.values()].find(({ rows }) => rows[0] === selected[0] && rows.at(-1) === selected.at(-1));
   const rows = selected.map((row, index) => (
     { n: Number(row.dataset.n), text: row.textContent, isAfterGap: index > 0 && row.previousElementSibling.matches('.gap, .hunk') }));
-  const { path } = selected[0].closest('.file').dataset;
-  const { input } = same ?? addComment(draftKey(`comment ${Date.now()} ${Math.random()}`), { path, rows, text: '' });
+  const { path, blob } = selected[0].closest('.file').dataset;
+  const { input } = same ?? addComment(`comment${Date.now()}${Math.floor(Math.random() * 1e6)}`, { path, blob, rows, text: '' });
   placeComments();
   input.focus();
+}
+
+// Moves a comment with its lines when their file changes, if the loaded part has them exactly once.
+function followLines({ key, saved }, file) {
+  const own = saved.rows.filter(row => !row.text.startsWith('-'));
+  if (!file || file.dataset.blob === saved.blob || !own.length) return;
+  const code = new Map([...file.querySelectorAll(`${ROW}:not(del)`)].map(row => [Number(row.dataset.n), row.textContent.slice(1)]));
+  const shifts = [...code.keys()].map(n => n - own[0].n).filter(shift => own.every(row => code.get(row.n + shift) === row.text.slice(1)));
+  if (shifts.length !== 1 && !shifts.includes(0)) return;
+  if (shifts.length === 1) own.forEach(row => { row.n += shifts[0]; });
+  saved.blob = file.dataset.blob;
+  if (draft.get(key)) setDraft(key, saved);
 }
 
 // A comment stands below its lines. If those are not loaded or have changed, it stands at the top of its file and quotes them.
 function placeComments() {
   const diff = document.querySelector('.diff');
-  const [files, { activeElement }] = [[...document.querySelectorAll('.diff > .file')], document];
+  const { activeElement } = document;
   document.querySelectorAll('.commented').forEach(row => row.classList.remove('commented'));
   for (const comment of diff ? comments.values() : []) {
     const { saved, box } = comment;
-    const file = files.find(file => file.dataset.path === saved.path);
+    const file = fileAt(saved.path);
+    followLines(comment, file);
+    box.firstChild.textContent = `${saved.path}, ${linesInWords(saved)}`;
+    comment.input.ariaLabel = `Comment on ${box.firstChild.textContent}`;
     const find = ({ n, text }) => [...file?.querySelectorAll(`.code > [data-n="${n}"]`) ?? []]
       .find(row => row.matches('del') === text.startsWith('-') && row.textContent.slice(1) === text.slice(1));
     comment.rows = find(saved.rows.at(-1)) ? saved.rows.map(find).filter(Boolean) : [];
@@ -140,24 +155,23 @@ function countComments() {
 }
 
 // Also follows what another tab has written or sent.
-function restoreComments() {
-  let keys = [];
-  try { keys = Object.keys(localStorage).filter(key => key.startsWith(draftKey('comment '))); } catch { return; }
-  for (const comment of writtenComments().filter(({ key, saved }) => recall(key)?.text !== saved.text)) {
-    comments.delete(comment.key);
-    comment.box.remove();
+function restoreDraft(isFresh) {
+  if (!draftTask) return;
+  loadDraft(isFresh);
+  for (const { key, box } of writtenComments().filter(({ key, saved }) => draft.get(key)?.text !== saved.text)) {
+    comments.delete(key);
+    box.remove();
   }
-  keys.filter(key => !comments.has(key) && recall(key)?.rows).forEach(key => addComment(key, recall(key)));
+  for (const [key, saved] of draft) if (saved?.rows?.length && !comments.has(key)) addComment(key, saved);
+  const [box, text] = [document.querySelector('[data-draft]'), draft.get('reply') ?? ''];
+  if (box && box.value !== text) box.value = text;
   placeComments();
 }
 
-if (document.querySelector('[data-draft]')) {
-  document.querySelector('[data-draft]').value = recall(draftKey('reply')) ?? '';
-  restoreComments();
-  addEventListener('storage', restoreComments);
-}
+restoreDraft(true);
+addEventListener('storage', () => restoreDraft(false));
 document.addEventListener('input', ({ target }) => {
-  if (target.dataset.draft) remember(draftKey('reply'), target.value || undefined);
+  if (target.matches('[data-draft]')) setDraft('reply', target.value || null);
 });
 
 // A mouse selects in the column of line numbers, so that the code can still be copied. A finger taps anywhere on a line.

@@ -9,16 +9,35 @@ const create = (tag, properties, ...children) => {
   return element;
 };
 
-// The browser keeps drafts and viewed files. It may be full, or forbid that.
+function parsed(text) {
+  try { return JSON.parse(text); } catch { return null; }
+}
+
+// The browser's storage may be full or forbidden. A value then lasts as long as the page.
+const unstored = new Map();
+
+function rememberedKeys() {
+  try { return new Set([...unstored.keys(), ...Object.keys(localStorage)]); } catch { return unstored.keys(); }
+}
+
 function recall(key) {
-  try { return JSON.parse(localStorage.getItem(key)); } catch { return null; }
+  try { return unstored.get(key) ?? parsed(localStorage.getItem(key)); } catch { return null; }
 }
 
 function remember(key, value) {
+  unstored.delete(key);
   try {
     if (value === undefined) localStorage.removeItem(key);
     else localStorage.setItem(key, JSON.stringify(value));
-  } catch { say('This browser cannot keep your draft, so send it before you leave the page', true); }
+  } catch { if (value !== undefined) unstored.set(key, value); }
+}
+
+// Returns whether the server has accepted it.
+async function postForm(path, fields) {
+  const body = new URLSearchParams(fields);
+  // Only a small request may outlive its page.
+  const answer = await fetch(`${root}/${path}`, { method: 'POST', body, keepalive: String(body).length < 30_000 }).catch(() => null);
+  return answer?.status === 204;
 }
 
 async function fetchCode(url) {
@@ -97,6 +116,8 @@ async function expand(link) {
 }
 
 const MAX_VIEWED = 3000;
+// A file that was viewed without its changes of whitespace has not been seen in full.
+const viewedAs = ({ dataset }) => dataset.version + (dataset.key.includes('hide_whitespace') ? ' partly' : '');
 
 function showViewed(file, isViewed) {
   file.classList.toggle('viewed', isViewed);
@@ -106,8 +127,8 @@ function showViewed(file, isViewed) {
 
 // The mark belongs to this version of the file, so a file that changes again is open again.
 function toggleViewed(file) {
-  const [{ version }, isViewed] = [file.dataset, !file.matches('.viewed')];
-  const others = (recall('viewed') ?? []).filter(other => other !== version).slice(-MAX_VIEWED);
+  const [version, isViewed] = [viewedAs(file), !file.matches('.viewed')];
+  const others = (recall('viewed') ?? []).filter(other => other !== version && other !== file.dataset.version).slice(-MAX_VIEWED);
   remember('viewed', isViewed ? [...others, version] : others);
   showViewed(file, isViewed);
   const next = isViewed && file.nextElementSibling?.matches('.file') ? file.nextElementSibling : file;
@@ -121,7 +142,7 @@ function prepareFiles() {
     const button = create('button', { type: 'button', className: 'small' }, 'Viewed');
     button.dataset.viewed = '';
     file.append(create('div', { className: 'foot' }, button));
-    showViewed(file, viewed.has(file.dataset.version));
+    showViewed(file, viewed.has(file.dataset.version) || viewed.has(viewedAs(file)));
     // A file takes about its room before it has loaded. Otherwise all of them would be in view at once.
     const link = file.querySelector('.load');
     if (link) link.style.minHeight = `${20 * Math.min(Number(link.dataset.lines) + 6, 1000)}px`;
@@ -139,15 +160,19 @@ function updateDiff(old, fresh) {
   if (activeElement.isConnected && activeElement !== document.activeElement) activeElement.focus({ preventScroll: true });
 }
 
-async function toggleReviewed(button) {
+async function setReviewed(button, isReviewed) {
   const { review: task, commit } = button.dataset;
-  const isReviewed = button.ariaPressed !== 'true';
-  const body = new URLSearchParams({ task, commit: isReviewed ? commit : '' });
-  const answer = await fetch(`${root}/reviewed`, { method: 'POST', body, keepalive: true }).catch(() => null);
-  if (answer?.status !== 204) return say('The mark could not be saved. Reload the page and try again', true);
+  // The mark decides which turns a page starts with, and must not change those that are being read.
+  const tab = document.querySelector('.turns [aria-current]');
+  if (tab) history.replaceState(null, '', tab.search);
+  if (!await postForm('reviewed', { task, commit: isReviewed ? commit : '' })) return say('The mark could not be saved. Reload the page and try again', true);
   button.ariaPressed = isReviewed;
   refresh();
 }
+
+// Somebody who merges a result or replies to it from its page has reviewed it.
+const unmarked = () => document.querySelector('.reply [data-review][aria-pressed=false]');
+const markReviewed = button => button && setReviewed(button, true);
 
 // The clipboard API is missing on plain HTTP from another host.
 function copy(code) {
@@ -163,7 +188,7 @@ document.addEventListener('click', event => {
   if (!control || event.ctrlKey || event.metaKey) return;
   if (control.matches('.files a')) document.querySelector(control.hash).open = true;
   else if (control.matches('[data-viewed]')) toggleViewed(control.closest('.file'));
-  else if (control.matches('[data-review]')) toggleReviewed(control);
+  else if (control.matches('[data-review]')) setReviewed(control, control.ariaPressed !== 'true');
   else if (control.matches('[data-copy]')) copy(control.previousElementSibling);
   else if (control.matches('.diff :is(.gap a, .load)')) {
     event.preventDefault();

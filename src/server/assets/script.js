@@ -115,6 +115,7 @@ async function refresh() {
     if (answer.ok) {
       const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html');
       replace(fresh);
+      restoreDraft(true);
       newestEvent = fresh.body.dataset.after;
     }
     isLost = false;
@@ -348,13 +349,13 @@ document.addEventListener('click', async event => {
   if (ask && event.detail && Date.now() - armedAt < 600) return;
   disarm();
   button.disabled = true;
+  const seen = unmarked();
   const isOfThisPage = button.closest('[data-part=head]');
   try {
     const told = await send('POST', post);
     const verb = post.split('/').pop();
     if (verb === 'retry' && isOfThisPage) return visit(told);
-    // Somebody who merges a result from its page has accepted it.
-    if (verb === 'merge') document.querySelector('.reply [data-review][aria-pressed=false]')?.click();
+    if (verb === 'merge') await markReviewed(seen);
     report(outcome(verb, told), told.warnings);
   } catch (error) { say(error.message, true); }
   button.disabled = false;
@@ -380,10 +381,13 @@ const forms = {
     const button = form.querySelector('button');
     // A double click must not pay for two replies.
     button.disabled = true;
-    const task = await send('POST', form.dataset.reply, { text, env }).finally(() => { button.disabled = false; });
+    // A refresh removes this button once the reply is queued.
+    const seen = unmarked();
+    const task = await send('POST', form.dataset.reply, { text, env }).catch(error => { button.disabled = false; throw error; });
     comments.forEach(deleteComment);
-    remember(draftKey('reply'), undefined);
+    setDraft('reply');
     form.reset();
+    await Promise.all([saveDraft(), markReviewed(seen)]);
     visit(task);
   },
   limit: async (fields, form) => {

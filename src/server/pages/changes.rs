@@ -47,11 +47,17 @@ pub(super) async fn read(web: &Web, detail: &TaskDetail, view: &View) -> Answer<
     }
     let stored = web.queue.diff(&tree.task_id).await?;
     let lack = format!("uncommitted work in {} on {} is not shown", tree.path, tree.host);
+    let mut notes = Vec::from_iter((!tree.is_committed).then_some(lack));
+    if stored.as_ref().is_some_and(|diff| diff.is_truncated) {
+        notes.push(
+            "git cannot show the diff on this host, and the copy in the store is incomplete".into(),
+        );
+    }
     Ok(TaskChanges {
         tree: Some(tree.clone()),
         stat: stored.as_ref().map(|diff| diff.stat.into()),
         listing: stored.map(Listing::stored),
-        notes: Vec::from_iter((!tree.is_committed).then_some(lack)),
+        notes,
         ..TaskChanges::default()
     })
 }
@@ -64,12 +70,13 @@ async fn from_git(
 ) -> Option<TaskChanges> {
     let (whole, checkout) = (range_of(&changes)?, &changes.worktree.repository);
     let (queue, own) = (web.queue.clone(), changes.clone());
-    let turn = match with_git(async move { last_turn(&queue, &own).await }).await.ok()?.ok()? {
-        Some(range) => Listing::of(range, checkout).await.ok(),
-        None => None,
-    };
+    let (turn, was_reviewed) =
+        match with_git(async move { last_turn(&queue, &own).await }).await.ok()?.ok()? {
+            Some((range, was_reviewed)) => (Listing::of(range, checkout).await.ok(), was_reviewed),
+            None => (None, false),
+        };
     let last_turn = turn.as_ref().map(|turn| turn.count());
-    let turn = turn.filter(|turn| !view.all_turns && turn.count() > 0);
+    let turn = turn.filter(|turn| !view.all_turns.unwrap_or(!was_reviewed) && turn.count() > 0);
     Some(TaskChanges {
         stat: Some(changes.diff.stat.into()),
         is_last_turn: turn.is_some(),
@@ -84,7 +91,7 @@ async fn from_git(
 }
 
 fn diff_url(id: &str, is_last_turn: bool) -> String {
-    format!("/tasks/{id}/file{}", if is_last_turn { "" } else { "?all_turns=true" })
+    format!("/tasks/{id}/file?all_turns={}", !is_last_turn)
 }
 
 /// The lines of one file.
@@ -96,7 +103,7 @@ pub(super) async fn file(web: Data<Web>, request: HttpRequest, id: Path<String>)
         read(&web, &detail, &view).await?.listing.ok_or_else(missing)
     };
     answer(&web, &request, async |_| {
-        diff::file::page(&request, &diff_url(&id, !view.all_turns), list).await
+        diff::file::page(&request, &diff_url(&id, view.all_turns == Some(false)), list).await
     })
     .await
 }
@@ -145,7 +152,7 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChang
     }
 }
 
-/// The diff, file by file. After a reply it starts with the changes of the last turn.
+/// The diff, file by file.
 pub(super) async fn files(detail: &TaskDetail, changes: &TaskChanges, view: &View) -> Markup {
     let (id, is_last_turn) = (&detail.task.id, changes.is_last_turn);
     let all = changes.stat.unwrap_or_default().files;

@@ -37,7 +37,8 @@ const MAX_INLINE_BYTES: usize = 256 << 10;
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 pub(super) struct View {
-    pub all_turns: bool,
+    /// Without it, the page leaves out earlier turns only if the reader has reviewed them.
+    pub all_turns: Option<bool>,
     hide_whitespace: bool,
     /// The path and the query of the page.
     #[serde(skip)]
@@ -56,11 +57,11 @@ impl View {
     /// The URL of the same page's diff, with one flag changed.
     pub(super) fn with(&self, flag: &str, is_set: bool) -> String {
         let (path, query) = &self.page;
-        let set = format!("{flag}=true");
+        let set = format!("{flag}={is_set}");
         let others = query
             .split('&')
             .filter(|field| !field.is_empty() && field.split('=').next() != Some(flag));
-        format!("{path}?{}#diff", Vec::from_iter(others.chain(is_set.then_some(&*set))).join("&"))
+        format!("{path}?{}#diff", Vec::from_iter(others.chain([&*set])).join("&"))
     }
 }
 

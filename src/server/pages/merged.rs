@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use super::diff::{self, Listing, Shown, View};
 use super::round::{MERGED_PATH, merged_url};
-use super::{Page, Reader, answer, copyable, mark, report, review, with_code};
+use super::{Page, Reader, answer, copyable, drafts, mark, report, review, with_code};
 use crate::server::Web;
 use crate::server::api::diffs::with_git;
 use crate::server::problem::{Answer, Problem};
@@ -87,7 +87,7 @@ pub(super) async fn page(
         let main = html! {
             div.review data-part="merged" {
                 @match &found {
-                    Some((review, listing)) => (summary(review, listing, reader)),
+                    Some((review, listing)) => (summary(review, listing, reader, &drafts::reminder(&web, reader).await?)),
                     None => div.card.first {
                         h1 { "Nothing to take" }
                         p.soft { "This merged branch has no work that your own branch lacks. " a href=(report::PATH) { "Open the report" } }
@@ -104,7 +104,7 @@ pub(super) async fn page(
     .await
 }
 
-fn summary(review: &MergedReview, listing: &Listing, reader: &Reader) -> Markup {
+fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: &Markup) -> Markup {
     let branch = &review.branch;
     let stat =
         Stat { files: branch.files, insertions: branch.insertions, deletions: branch.deletions };
@@ -118,6 +118,7 @@ fn summary(review: &MergedReview, listing: &Listing, reader: &Reader) -> Markup 
         }
         @if let Some(warning) = &branch.warning { p.cut.remark { (with_code(warning)) } }
         @for name in &branch.earlier_versions { p.cut { "It has an earlier version of " (harmless(name)) "." } }
+        (reminder)
         dl.card.take {
             dt { "Take it" } dd { (copyable(&branch.command())) }
             dt { "Describe it" } dd { (copyable("leasehold diff --merged --description")) span.soft { " for a pull request" } }

@@ -6,6 +6,7 @@ mod changes;
 mod conversation;
 mod costly;
 mod diff;
+mod drafts;
 mod gpus;
 mod graph;
 mod life;
@@ -49,6 +50,7 @@ const STYLE: &str =
 const SCRIPT: &str = concat!(
     include_str!("../assets/script.js"),
     include_str!("../assets/diff.js"),
+    include_str!("../assets/draft.js"),
     include_str!("../assets/comments.js"),
     include_str!("../assets/keys.js"),
 );
@@ -77,9 +79,15 @@ pub(super) struct Page {
 /// Who looks at a page.
 pub(super) struct Reader {
     scope: Scope,
+    /// The name of the token. Empty for the user who runs the server.
+    name: String,
 }
 
 impl Reader {
+    fn of(caller: Caller) -> Reader {
+        Reader { scope: caller.scope, name: caller.name.unwrap_or_default() }
+    }
+
     fn may_submit(&self) -> bool {
         self.scope >= Scope::Submit
     }
@@ -117,6 +125,7 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route("/tasks/{task}/file", web::get().to(changes::file))
         .route(round::MERGED_PATH, web::get().to(merged::page))
         .route(merged::FILE_PATH, web::get().to(merged::file))
+        .route("/draft", web::post().to(drafts::save))
         .route("/reviewed", web::post().to(review::mark))
         .route(
             "/assets/licenses.md",
@@ -141,11 +150,9 @@ async fn answer(
     request: &HttpRequest,
     page: impl AsyncFnOnce(&Reader) -> Result<Page, Problem>,
 ) -> HttpResponse {
-    let scope = match allowed(web, request, Scope::Read) {
-        Ok(caller) => caller.scope,
-        Err(_) => return see_other("/sign-in"),
+    let Ok(reader) = allowed(web, request, Scope::Read).map(Reader::of) else {
+        return see_other("/sign-in");
     };
-    let reader = Reader { scope };
     // Read before the page, so that the script misses nothing that happens meanwhile.
     let newest = web.queue.newest_event().await.ok().flatten();
     let page = page(&reader).await;

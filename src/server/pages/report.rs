@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use super::round::{self, Round};
 use super::timeline::timeline;
-use super::{Page, answer, counted, group_url, in_batches, mark, with_code};
+use super::{Page, answer, counted, drafts, group_url, in_batches, mark, with_code};
 use crate::server::Web;
 use crate::server::api::Period;
 use crate::view::harmless::{cut, harmless, one_line};
@@ -37,16 +37,21 @@ pub(super) async fn page(
     wanted: Query<Wanted>,
 ) -> HttpResponse {
     let since = wanted.since.as_deref().filter(|since| !since.is_empty());
-    answer(&web, &request, async |_| {
+    answer(&web, &request, async |reader| {
         let period = Period { since: since.map(str::to_owned), ..Period::default() };
         let report = web.report(&period).await?;
-        let main = main(&report, &web.queue.timeline(&report).await?, since);
+        let main = main(
+            &report,
+            &web.queue.timeline(&report).await?,
+            since,
+            &drafts::reminder(&web, reader).await?,
+        );
         Ok(Page { title: "Report".into(), main })
     })
     .await
 }
 
-fn main(report: &Report, night: &Timeline, since: Option<&str>) -> Markup {
+fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Markup) -> Markup {
     let (counts, notices) = (report.counts, report.notices());
     let more = |count: usize, url: &str| {
         html! {
@@ -80,6 +85,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>) -> Markup {
                 h1 { (headline) }
                 @if !usage.is_empty() { p.soft { (harmless(usage)) } }
                 @if report.attention_count() == 0 { p.soft { "Nothing needs your attention." } }
+                (reminder)
                 p #reviewed {
                     "You have seen every result that is listed here. "
                     @if let Some(branch) = report.merged_branches.first() { a href=(round::merged_url(&branch.repository, &branch.branch)) { "Take the merged work" } }

@@ -9,7 +9,7 @@ use maud::{Markup, html};
 
 use super::post::{Reply, receive};
 use super::round::{PATH, Round, results};
-use super::{Reader, answer, refusal, report, see_other, tooltip};
+use super::{Reader, answer, drafts, refusal, report, see_other, tooltip};
 use crate::server::access::Scope;
 use crate::server::answers::WholeTask;
 use crate::server::api::Period;
@@ -51,7 +51,9 @@ pub(super) async fn mark(web: Data<Web>, request: HttpRequest, body: Payload) ->
 /// The button that marks a result as reviewed. It names the commit on the page, so a newer one is not marked unseen.
 pub(super) fn toggle(task_id: &str, commit: &str, reviewed: Reviewed, key: Option<&str>) -> Markup {
     html! {
-        button type="button" data-review=(task_id) data-commit=(commit) aria-pressed=(reviewed == Reviewed::Yes) aria-keyshortcuts=[key] { "Reviewed" }
+        button type="button" data-review=(task_id) data-commit=(commit) aria-pressed=(reviewed == Reviewed::Yes) aria-keyshortcuts=[key] {
+            @if reviewed != Reviewed::Yes && key.is_none() { "Mark reviewed" } @else { "Reviewed" }
+        }
     }
 }
 
@@ -136,8 +138,9 @@ pub(super) async fn bar(
                     strong { "another account" } ". To avoid that, start it in the shell that queued the task."
                 }
             }
+            @if has_reply { (drafts::of_conversation(web, reader, &turns[0].task.id).await?) }
             p.pending role="status" {}
-            @if has_reply { (reply(web, &path, &turns[0], no_reply.as_ref())) }
+            @if has_reply { (reply(web, &path, no_reply.as_ref())) }
             div.buttons data-part="decide" {
                 @if is_stuck { span.soft { "No worker is running: run " code { "leasehold start" } } }
                 @if last.is_discarded && !is_merging { span.soft { "Discarded" } }
@@ -155,13 +158,12 @@ pub(super) async fn bar(
     })
 }
 
-/// The script keeps the draft under the id of the conversation's `first` turn.
-fn reply(web: &Web, path: &str, first: &Turn, refusal: Option<&Problem>) -> Markup {
+fn reply(web: &Web, path: &str, refusal: Option<&Problem>) -> Markup {
     let is_refused = refusal.is_some();
     html! {
         form data-reply={ (path) "/reply" } data-part="reply" {
             label {
-                textarea name="text" rows="1" disabled[is_refused] data-draft=(first.task.id) aria-keyshortcuts="r"
+                textarea name="text" rows="1" disabled[is_refused] data-draft aria-keyshortcuts="r"
                     title=[refusal.map(tooltip)]
                     aria-label="Reply in the same session" placeholder=(if is_refused { "Reply is unavailable" } else { "Reply in the same session" }) {}
             }

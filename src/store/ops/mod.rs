@@ -172,7 +172,7 @@ pub(crate) use results::{
 pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
 };
-pub(crate) use reviews::{MarkReviewed, reviewed_commits};
+pub(crate) use reviews::{SetNote, notes};
 pub(crate) use running_edits::{ExtendTimeouts, SetMaxParallel};
 pub(crate) use schedules::EditSchedule;
 pub use schedules::{

@@ -1,4 +1,6 @@
-//! Which version of a result the user has marked as reviewed.
+//! The user's notes from a review: which commit of a result was reviewed, and the unsent parts of a reply.
+//!
+//! Each is a row of `leasehold_meta`, with the key `review:TASK NAME`. `TASK` is the id of the work's first task.
 
 use std::collections::HashMap;
 
@@ -10,30 +12,30 @@ use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_meta::dsl;
 
-/// A mark is a row of `leasehold_meta`. Its key ends with the id of the tree, and its value is the commit.
-const PREFIX: &str = "reviewed:";
+const PREFIX: &str = "review:";
+/// Cleaning does not know the notes, so those of removed tasks go with the next write.
+const IS_ORPHAN: &str = "(key LIKE 'review:%'
+  AND NOT EXISTS (SELECT 1 FROM schedule_runs AS r WHERE r.id = substr(key, 8, 36))
+  AND substr(key, 8, 36) NOT IN (SELECT tree_id FROM leasehold_worktrees))";
 
-/// Marks a commit of a tree as reviewed, or without one removes the mark.
+/// Stores a note, or without a value removes it.
 #[derive(Debug, Clone)]
-pub(crate) struct MarkReviewed {
-    pub tree_id: String,
-    pub commit: Option<String>,
+pub(crate) struct SetNote {
+    pub task_id: String,
+    pub name: String,
+    pub value: Option<String>,
 }
 
-impl Operation for MarkReviewed {
-    const NAME: &'static str = "mark a result as reviewed";
+impl Operation for SetNote {
+    const NAME: &'static str = "store a note of a review";
     type Output = ();
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
-        let key = format!("{PREFIX}{}", self.tree_id);
-        // Cleaning does not know the marks, so those of removed tasks go here.
-        let is_orphan = format!(
-            "key LIKE '{PREFIX}%' AND key NOT IN (SELECT '{PREFIX}' || tree_id FROM leasehold_worktrees)"
-        );
-        let old = dsl::leasehold_meta.filter(dsl::key.eq(&key).or(sql::<Bool>(&is_orphan)));
+        let key = format!("{PREFIX}{} {}", self.task_id, self.name);
+        let old = dsl::leasehold_meta.filter(dsl::key.eq(&key).or(sql::<Bool>(IS_ORPHAN)));
         diesel::delete(old).execute(conn)?;
-        if let Some(commit) = &self.commit {
-            let row = (dsl::key.eq(&key), dsl::value.eq(commit));
+        if let Some(value) = &self.value {
+            let row = (dsl::key.eq(&key), dsl::value.eq(value));
             on!(&mut *conn, c => {
                 diesel::insert_into(dsl::leasehold_meta).values(row).on_conflict_do_nothing().execute(c)
             })?;
@@ -42,14 +44,15 @@ impl Operation for MarkReviewed {
     }
 }
 
-/// Reads the reviewed commit of each of these trees that has one.
-pub(crate) fn reviewed_commits(
-    tree_ids: Vec<String>,
-) -> impl Query<Output = HashMap<String, String>> {
-    query("read which results were reviewed", move |conn| {
-        let keys = tree_ids.iter().map(|id| format!("{PREFIX}{id}"));
-        let rows: Vec<(String, String)> =
-            dsl::leasehold_meta.filter(dsl::key.eq_any(keys)).load(conn)?;
-        Ok(rows.into_iter().map(|(key, commit)| (key[PREFIX.len()..].to_owned(), commit)).collect())
+/// Reads the notes whose names begin with `start`, by their task and the rest of their name.
+pub(crate) fn notes(start: String) -> impl Query<Output = HashMap<(String, String), String>> {
+    query("read the notes of reviews", move |conn| {
+        let rows = dsl::leasehold_meta.filter(dsl::key.like(format!("{PREFIX}%")));
+        let rows: Vec<(String, String)> = rows.load(conn)?;
+        let note = |(key, value): (String, String)| {
+            let (task_id, name) = key.strip_prefix(PREFIX)?.split_once(' ')?;
+            Some(((task_id.to_owned(), name.strip_prefix(&start)?.to_owned()), value))
+        };
+        Ok(rows.into_iter().filter_map(note).collect())
     })
 }

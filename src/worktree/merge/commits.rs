@@ -14,6 +14,7 @@ pub(crate) struct Logged {
     pub subject: Option<String>,
     /// The latest merged version of the result that it brings. Absent for a revert, a reverted result and a commit by hand.
     pub work: Option<Work>,
+    pub is_by_hand: bool,
 }
 
 impl Repository {
@@ -31,6 +32,7 @@ impl Repository {
                 id: id.into(),
                 subject: subject.clone().filter(|_| entry.change[1] == id),
                 work: target.held(&entry.work.tree_id).cloned(),
+                is_by_hand: false,
             });
             let results: Vec<Logged> = results.collect();
             let is_ours = message.contains(MERGE) || message.contains(REVERT);
@@ -39,7 +41,7 @@ impl Repository {
                     || self.changed(&format!("{id}^"), id, &[]).is_ok_and(|files| files.is_empty())
             };
             if (results.is_empty() || !is_ours) && !is_upkeep() {
-                commits.push(Logged { id: id.into(), subject, work: None });
+                commits.push(Logged { id: id.into(), subject, work: None, is_by_hand: !is_ours });
             }
             commits.extend(results);
         }

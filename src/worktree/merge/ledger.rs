@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use super::repository::Repository;
 use crate::domain::compat::stored_text::MERGE_SUBJECT;
+use crate::domain::describe::quoted;
 use crate::domain::merge::{Checked, Work, merged_branch};
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::worktree::DiffStat;
@@ -293,13 +294,17 @@ impl Repository {
     ) -> Result<(Option<Checked>, DiffStat, Option<String>)> {
         let Target { base, base_branch, .. } = target;
         let tip = target.tip.as_ref().unwrap_or(base);
-        let rebuild = "so rebuild it first with `leasehold merge TASK`";
+        let rebuild = || {
+            let open = target.works().filter(|work| !self.is_partly_taken(target, work)).last();
+            let name = open.map_or("TASK".into(), |work| quoted(&work.name));
+            format!("so rebuild it first with `leasehold merge {name}`")
+        };
         let warning = if target.lost_base.is_some()
             || target.works().any(|work| self.is_partly_taken(target, work))
         {
-            Some(format!("{base_branch} was rewritten or has a part of it, {rebuild}"))
+            Some(format!("{base_branch} was rewritten or has a part of it, {}", rebuild()))
         } else if self.has_legacy_repair(target) {
-            Some(format!("a rebase would drop a repair of an earlier release, {rebuild}"))
+            Some(format!("a rebase would drop a repair of an earlier release, {}", rebuild()))
         } else if self.git.is_ancestor(base, tip)? {
             None
         } else if self.can_merge && !self.merge(None, [base, tip])?.is_clean {

@@ -39,7 +39,7 @@ impl QueueOptions {
         if let Some(first) = added.first() {
             queue.chain_warning(&stored).await.iter().flatten().for_each(|it| failure::warn(it));
             self.advise(&queue, &batch).await;
-            say_base(&queue, &first.task_id).await;
+            say_base(&queue, &first.task_id, &self.batch.files()).await;
             say_why_batch_waits(&queue, &first.task_id, &stored.name).await;
         }
         if before == 0 && appended.known.is_empty() {

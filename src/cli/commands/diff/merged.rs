@@ -1,6 +1,7 @@
 //! `leasehold diff --merged`.
 
 use std::io::Write;
+use std::path::Path;
 
 use leasehold::Queue;
 use leasehold::client::MergedBranch;
@@ -27,8 +28,17 @@ impl Diff {
         limit: Option<usize>,
         pager: Option<&Pager>,
     ) -> Result<(), Failure> {
-        let branch = choose(merged_branches(queue).await?, self.task.as_deref())?;
+        let branches = merged_branches(queue).await?;
+        if branches.is_empty()
+            && queue.recent_directories().await?.iter().any(|it| !Path::new(it).exists())
+        {
+            failure::say(
+                "if this repository has moved, run `leasehold relocate --moved OLD NEW` to find its work",
+            );
+        }
+        let branch = choose(branches, self.task.as_deref())?;
         let review = merged_review(queue, branch).await?.map_err(Failure::Refused)?;
+        compare_with_upstream(&review.branch, self.description);
         if self.description {
             if !review.branch.is_sound() || !review.branch.earlier_versions.is_empty() {
                 failure::warn(&format!("{}: {}", review.branch.branch, review.branch.in_words()));
@@ -56,13 +66,37 @@ impl Diff {
     }
 }
 
+/// The output of git, if it succeeds.
+fn git(directory: &str, arguments: &[&str]) -> Option<String> {
+    let output = git_command(directory.as_ref(), None).ok()?.args(arguments).output().ok()?;
+    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
+}
+
+/// A pull request is compared with the remote's base, so it differs from this diff unless the local base equals that.
+fn compare_with_upstream(
+    MergedBranch { repository, base_branch: base, .. }: &MergedBranch,
+    is_for_request: bool,
+) {
+    let (local, upstream) = (format!("refs/heads/{base}"), format!("{base}@{{upstream}}"));
+    let lacks = |one: &str, other: &str| {
+        git(repository, &["rev-list", "-1", &format!("{one}..{other}"), "--"])
+            .is_some_and(|commit| !commit.is_empty())
+    };
+    if lacks(&local, &upstream) {
+        failure::warn(&format!(
+            "{base} is behind its upstream, so this may repeat work that is merged there; run `git pull`"
+        ));
+    }
+    if is_for_request && lacks(&upstream, &local) {
+        failure::warn(&format!(
+            "{base} has unpushed commits, which the pull request would include; push {base} first"
+        ));
+    }
+}
+
 /// The branch with this name or base. Without a name it is the only one, or else that of the current branch.
 fn choose(mut branches: Vec<MergedBranch>, name: Option<&str>) -> Result<MergedBranch, Failure> {
-    let current = || {
-        let mut git = git_command(".".as_ref(), None).ok()?;
-        let output = git.args(["branch", "--show-current"]).output().ok()?;
-        Some(String::from_utf8_lossy(&output.stdout).trim().to_owned())
-    };
+    let current = || git(".", &["branch", "--show-current"]);
     let all: Vec<String> =
         branches.iter().map(|it| format!("{} in {}", it.branch, it.repository)).collect();
     let wanted = name.map(str::to_owned).or_else(|| current().filter(|_| all.len() > 1));

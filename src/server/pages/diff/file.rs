@@ -60,7 +60,7 @@ pub(super) fn about(file: &DiffFile) -> Markup {
 pub(super) fn card(file: &DiffFile, url: &str, code: Option<Markup>, is_open: bool) -> Markup {
     let (change, path) = (&file.change, harmless(&file.change.path));
     html! {
-        details.card.file id=(id_of(file)) open[is_open] data-key=(url) data-version=(version_of(file)) data-path=(path) {
+        details.card.file id=(id_of(file)) open[is_open] data-key=(url) data-version=(version_of(file)) data-blob=(format!("{:.7}", file.blobs[1])) data-path=(path) {
             summary {
                 code.path {
                     @if let Some(old) = &change.old_path { bdi.soft { (harmless(old)) } " → " }

@@ -1,0 +1,70 @@
+//! Unsent replies and comments. The store keeps them, because a browser's storage belongs to one port, and `open` changes its own.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use actix_web::web::{Data, Payload};
+use actix_web::{HttpRequest, HttpResponse};
+use leasehold::domain::words::short_id;
+use leasehold::internal::{drafts, save_draft};
+use maud::{Markup, html};
+use serde_json::json;
+
+use super::Reader;
+use super::post::{Reply, receive};
+use crate::server::access::Scope;
+use crate::server::problem::{Answer, Problem};
+use crate::server::{Web, allowed};
+use crate::view::harmless::harmless;
+
+const MAX_NAME_BYTES: usize = 64;
+
+/// Stores one part of a draft. Only the script reads its value.
+pub(super) async fn save(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
+    receive(&web, &request, body, Scope::Operate, async |fields| {
+        let author = allowed(&web, &request, Scope::Operate)?.name.unwrap_or_default();
+        let (task, part, value) =
+            (web.find(fields.text("task")).await?, fields.text("part"), fields.get("value"));
+        let is_name =
+            part.len() <= MAX_NAME_BYTES && part.bytes().all(|it| it.is_ascii_alphanumeric());
+        if !is_name || value.is_some_and(|value| value.contains('\0')) {
+            return Err(Problem::invalid("this is no part of a draft: reload the page"));
+        }
+        save_draft(&web.queue, &author, &task.id, part, value).await?;
+        Ok(Reply::Done)
+    })
+    .await
+}
+
+/// Hands the script the draft of the conversation that begins with this task.
+pub(super) async fn of_conversation(web: &Web, reader: &Reader, task_id: &str) -> Answer<Markup> {
+    let all = drafts(&web.queue, &reader.name).await?.into_iter();
+    let own: BTreeMap<String, String> =
+        all.filter(|((id, _), _)| id == task_id).map(|((_, part), value)| (part, value)).collect();
+    Ok(html! { div hidden data-part="draft" data-task=(task_id) data-parts=(json!(own)) {} })
+}
+
+/// Reminds the reader of what they have written and not sent.
+pub(super) async fn reminder(web: &Web, reader: &Reader) -> Answer<Markup> {
+    if !reader.may_operate() {
+        return Ok(html! {});
+    }
+    let ids: BTreeSet<String> =
+        drafts(&web.queue, &reader.name).await?.into_keys().map(|(id, _)| id).collect();
+    let mut links = Vec::new();
+    for id in &ids {
+        // The task may have been removed or discarded since.
+        let turns = web.queue.conversation(id).await?;
+        if let Some(last) = turns.last().filter(|last| !last.is_discarded) {
+            let name = web
+                .queue
+                .names(std::slice::from_ref(id))
+                .await?
+                .remove(id)
+                .unwrap_or_else(|| short_id(id));
+            links.push(html! { " " a href={ "/tasks/" (last.task.id) } { (harmless(&name)) } });
+        }
+    }
+    Ok(
+        html! { @if !links.is_empty() { p.cut { "You have an unsent reply or comments on:" @for link in links { (link) } } } },
+    )
+}
