@@ -13,7 +13,7 @@ const GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/guides/pull-reque
 const SETUP: &str = r#"
 program() { printf '#!/bin/sh\n%s\n' "$2" >~/bin/$1; chmod +x ~/bin/$1; }
 program claude 'for prompt; do :; done; number=${prompt#*#}; printf %s "$prompt" >"issue-${number%%:*}"; cat ~/answer'
-program gh 'case $1 in issue) cat ~/issues ;; pr) echo "$@" >~/request; cat >>~/request ;; esac'
+program gh 'case $1 in issue) cat ~/issues ;; pr) echo "$@" >~/request ;; esac'
 program glab 'case $1 in issue) cat ~/issues ;; mr) printf "%s\n" "$@" >~/request ;; esac'
 git init -q --bare ~/remote.git; git remote add origin ~/remote.git; git push -qu origin main
 "#;
