@@ -162,7 +162,7 @@ pub async fn drafts(
     queue: &Queue,
     author: &str,
 ) -> Result<HashMap<(String, String), String>, Error> {
-    Ok(queue.read(notes(format!("draft {author}/"))).await?)
+    queue.read(notes(format!("draft {author}/"))).await
 }
 
 /// Stores one part of a draft, or without a value removes it.

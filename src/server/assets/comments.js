@@ -154,7 +154,7 @@ function countComments() {
   }
 }
 
-// Also follows what another tab has written or sent.
+// This also runs when another tab edits or sends the draft.
 function restoreDraft(isFresh) {
   if (!draftTask) return;
   loadDraft(isFresh);

@@ -26,7 +26,7 @@ function commentHere() {
   commentOnSelection();
 }
 
-// Returns what a key does in the diff, if anything.
+// Returns the action of a key in the diff, if it has one.
 function diffAction({ key, shiftKey, target }) {
   if (!document.querySelector(FILE_STOP)) return null;
   const arrows = target.matches(`.code, ${ROW}, .gap a`) ? { ArrowDown: 1, ArrowUp: -1 } : {};

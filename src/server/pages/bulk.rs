@@ -299,7 +299,7 @@ async fn to_retry(queue: &Queue, chosen: &Chosen, outcome: &mut Outcome) -> Answ
     Ok(tasks)
 }
 
-/// Says what a retry of these tasks costs.
+/// Describes the cost of retrying these tasks.
 fn retry_note(tasks: &[Run]) -> String {
     let completed = tasks.iter().filter(|task| task.state() == Some(Status::Completed)).count();
     let agents =

@@ -22,7 +22,7 @@ use crate::server::{ROOT, Web};
 use crate::view::harmless::harmless;
 use crate::view::worktrees::{Stat, notes};
 
-/// The diff of a task's page, and what the reader must know about it.
+/// The diff of a task's page, with notes about its source.
 #[derive(Default)]
 pub(super) struct TaskChanges {
     /// The worktree with the commit that the diff ends at.

@@ -43,7 +43,7 @@ pub(super) async fn of_conversation(web: &Web, reader: &Reader, task_id: &str) -
     Ok(html! { div hidden data-part="draft" data-task=(task_id) data-parts=(json!(own)) {} })
 }
 
-/// Reminds the reader of what they have written and not sent.
+/// Links to the conversations in which the reader has an unsent draft.
 pub(super) async fn reminder(web: &Web, reader: &Reader) -> Answer<Markup> {
     if !reader.may_operate() {
         return Ok(html! {});

@@ -17,7 +17,7 @@ use crate::server::problem::{Answer, Problem};
 use crate::view::harmless::harmless;
 use crate::view::patch::{self, Line};
 
-/// What a request for a file's lines asks for. The other fields of its query select the diff.
+/// The query of a request for a file's lines. Its other fields select the diff.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 struct Wanted {

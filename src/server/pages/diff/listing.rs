@@ -153,7 +153,7 @@ pub(super) fn is_deleted(file: &DiffFile) -> bool {
     file.modes[1] == NO_FILE
 }
 
-/// What has happened besides a change of lines, such as `added` and `binary`.
+/// The labels beside a file's name, such as `added` and `binary`.
 pub(super) fn labels(file: &DiffFile) -> Vec<String> {
     let [old, new] = file.modes.each_ref().map(String::as_str);
     let what = match (old, new) {
