@@ -505,6 +505,8 @@ impl Queue {
             };
             match copy.await {
                 Ok(mut copy) => {
+                    let held = "a paused dependent stays paused; `leasehold pause --list` names it";
+                    report.warnings.extend(copy.is_paused().then(|| held.to_owned()));
                     if copy.settings.when.priority == When::NEXT {
                         copy.at = *began_at;
                     }
@@ -579,9 +581,11 @@ impl Queue {
         let may_differ = !env.is_empty() || is_refilled || options.changes_what_runs();
         let original =
             may_differ.then(|| as_submitted(task.clone(), stored.clone()).ok()).flatten();
-        // The user has asked for another task, so a dependent that was never resumed must not start.
+        // A task that ended only because of its dependency was never resumed, so it must not start now.
         let needs = task.required_capabilities.as_ref().map(|text| text.0.as_str());
-        let is_held = !is_selected && is_paused(needs);
+        let is_victim =
+            task.status_reason_code.as_deref() == Some(ReasonCode::AFTER_FAILED.as_str());
+        let is_held = (is_victim || !is_selected) && is_paused(needs);
         let mut new = match options.replacement.clone().filter(|_| is_selected) {
             Some(draft) => {
                 let mut new = draft.task;

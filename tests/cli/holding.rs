@@ -54,7 +54,7 @@ fn a_hold_survives_the_retry_of_a_dependency_and_a_reply() {
         leasehold add --hold -n ship --after-task build true
         leasehold add --hold -n rows --after-task build --each n=1 true {n}
         leasehold resume build; leasehold wait ship rows || true
-        touch ok; leasehold retry build; leasehold wait build; leasehold add -wn later true");
+        touch ok; leasehold retry build ship; leasehold wait build; leasehold add -wn later true");
     assert_eq!(listed(&desk, "queued"), ["rows.1 paused", "ship paused"]);
     desk.sh("leasehold agent claude --hold -n talk --in-place hello; leasehold reply talk more
         leasehold resume ship rows talk; leasehold wait ship rows talk --timeout 60s");

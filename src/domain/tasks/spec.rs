@@ -147,7 +147,7 @@ pub struct Spec {
     /// Start before all tasks that are waiting now, however old they are.
     #[schemars(extend("writeOnly" = true))]
     pub next: Option<bool>,
-    /// Queue the task or the batch paused, so that it starts only after a resume. Retries and replies are not held.
+    /// Queue the task or the batch paused, so that it starts only after a resume. The hold survives the retry of a dependency.
     #[schemars(extend("writeOnly" = true))]
     pub hold: Option<bool>,
     /// Start when these tasks have completed: ids or names. In a batch they may have placeholders, as in train.{index}.

@@ -322,7 +322,7 @@ impl Submit {
         !self.after.is_empty() || self.settings.reply_to().is_some() || self.start_time().is_some()
     }
 
-    fn is_paused(&self) -> bool {
+    pub(crate) fn is_paused(&self) -> bool {
         self.spec.required_capabilities.iter().any(|token| token == PAUSED)
     }
 
