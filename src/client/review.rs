@@ -12,12 +12,14 @@ use crate::off_thread::off_thread;
 use crate::store::ops::{SetNote, notes, stored_results, work_items};
 use crate::worktree::{DiffRange, Logged, Repository};
 
-/// The name of the note with the reviewed commit.
-const MARK: &str = "mark";
+/// The name of a note of this kind. Each user of a store has their own.
+fn own(queue: &Queue, kind: &str) -> String {
+    format!("{kind} {} ", queue.identity().unwrap_or_default())
+}
 
 /// The reviewed commit of each tree that has one.
 async fn marks(queue: &Queue) -> Result<HashMap<String, String>, Error> {
-    let marks = queue.read(notes(MARK.into())).await?;
+    let marks = queue.read(notes(own(queue, "mark"))).await?;
     Ok(marks.into_iter().map(|((tree_id, _), commit)| (tree_id, commit)).collect())
 }
 
@@ -150,19 +152,20 @@ pub async fn mark_reviewed(
         );
     };
     Ok(queue
-        .write(SetNote { task_id: tree.tree_id, name: MARK.into(), value: commit.map(Into::into) })
+        .write(SetNote {
+            task_id: tree.tree_id,
+            name: own(queue, "mark"),
+            value: commit.map(Into::into),
+        })
         .await?)
 }
 
-/// Reads the unsent parts of an author's replies, by the id of the conversation's first task and the name of the part.
+/// Reads the unsent parts of the user's replies, by the id of the conversation's first task and the name of the part.
 ///
 /// # Errors
 /// [`Error::Store`] when the store cannot be read.
-pub async fn drafts(
-    queue: &Queue,
-    author: &str,
-) -> Result<HashMap<(String, String), String>, Error> {
-    queue.read(notes(format!("draft {author}/"))).await
+pub async fn drafts(queue: &Queue) -> Result<HashMap<(String, String), String>, Error> {
+    queue.read(notes(own(queue, "draft"))).await
 }
 
 /// Stores one part of a draft, or without a value removes it.
@@ -171,12 +174,11 @@ pub async fn drafts(
 /// [`Error::Store`] when the store cannot be written.
 pub async fn save_draft(
     queue: &Queue,
-    author: &str,
     task_id: &str,
     part: &str,
     value: Option<&str>,
 ) -> Result<(), Error> {
-    let name = format!("draft {author}/{part}");
+    let name = own(queue, "draft") + part;
     Ok(queue.write(SetNote { task_id: task_id.into(), name, value: value.map(Into::into) }).await?)
 }
 

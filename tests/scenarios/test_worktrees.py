@@ -109,7 +109,7 @@ class Worktrees(Scenario):
             return [line.text for line in page.descendants() if line.tag == "ins"]
 
         cards = files()
-        self.assertEqual([path for path, card in cards.items() if "open" not in card.attributes], ["a.lock", "gen.py"])
+        self.assertEqual({path for path, card in cards.items() if "open" not in card.attributes}, {"a.lock", "gen.py"})
         self.assertEqual((added(cards[":(z)*"]), len(added(cards["big"]))), (["+1"], 1000))
         (self.server.home / "locked").rename(self.server.home / "unlocked")
         self.assertEqual(added(files()["gen.py"]), ["+1"])

@@ -143,4 +143,15 @@ test('a comment follows its line, and a turn that nobody has seen is not left ou
   await page.locator('.turns [aria-current]', { hasText: 'All turns' }).waitFor();
   await page.getByLabel('Comment on auth.py, line 21', { exact: true }).waitFor();
   await page.getByLabel('Comment on auth.py, line 21 of an earlier version').waitFor();
+
+  await page.getByRole('link', { name: 'Last turn' }).click();
+  await page.waitForURL(/all_turns=false/);
+  await page.getByRole('button', { name: 'Reviewed' }).click();
+  await page.getByRole('button', { name: 'Earlier turns too?' }).waitFor();
+  // Another browser adds to the draft, and no refresh brings that in.
+  await page.waitForFunction(() => !isBusy && (window.refresh = () => {}));
+  await page.evaluate(() => postForm('draft', { task: draftTask, part: 'reply', value: '"And a test"' }));
+  await page.getByRole('button', { name: 'Reply' }).click();
+  await page.getByText('changed in another browser').waitFor();
+  assert.equal(await page.getByLabel('Reply in the same session').inputValue(), 'And a test');
 });

@@ -146,7 +146,8 @@ function countComments() {
   const written = writtenComments();
   const counted = count => `${count} comment${count > 1 ? 's' : ''}`;
   const status = document.querySelector('.reply .pending');
-  const words = written.length ? `${counted(written.length)} will be sent with your reply` : '';
+  const unsaved = isUnsaved && 'Your draft is not saved. Keep this tab, and start the server again on the same port';
+  const words = unsaved || (written.length ? `${counted(written.length)} will be sent with your reply` : '');
   if (status && status.textContent !== words) status.textContent = words;
   for (const file of document.querySelectorAll('.diff > .file')) {
     const count = written.filter(({ saved }) => saved.path === file.dataset.path).length;
@@ -166,6 +167,18 @@ function restoreDraft(isFresh) {
   const [box, text] = [document.querySelector('[data-draft]'), draft.get('reply') ?? ''];
   if (box && box.value !== text) box.value = text;
   placeComments();
+}
+
+// No event announces a change of the draft, and a reply without its newest part would cost another turn.
+async function checkDraft() {
+  const texts = () => JSON.stringify([...draft].filter(([, value]) => value).map(([part, value]) => [part, value.text ?? value]).sort());
+  const page = await get(location.href).then(answer => answer.text()).catch(() => '');
+  const fresh = new DOMParser().parseFromString(page, 'text/html').querySelector('[data-part=draft]');
+  if (!fresh) return;
+  const before = texts();
+  document.querySelector('[data-part=draft]').replaceWith(fresh);
+  restoreDraft(true);
+  if (texts() !== before) throw new Error('The draft was changed in another browser. Check it, and send it again');
 }
 
 restoreDraft(true);

@@ -162,6 +162,7 @@ function updateDiff(old, fresh) {
 
 async function setReviewed(button, isReviewed) {
   const { review: task, commit } = button.dataset;
+  disarm();
   // The mark decides which turns a page starts with, and must not change those that are being read.
   const tab = document.querySelector('.turns [aria-current]');
   if (tab) history.replaceState(null, '', tab.search);
@@ -170,8 +171,10 @@ async function setReviewed(button, isReviewed) {
   refresh();
 }
 
+const hidesUnreviewed = () => Boolean(document.querySelector('[data-hides-unreviewed]') && document.querySelector('.reply [aria-pressed=false]'));
+
 // Somebody who merges a result or replies to it from its page has reviewed it.
-const unmarked = () => document.querySelector('.reply [data-review][aria-pressed=false]');
+const unmarked = () => !hidesUnreviewed() && document.querySelector('.reply [data-review][aria-pressed=false]');
 const markReviewed = button => button && setReviewed(button, true);
 
 // The clipboard API is missing on plain HTTP from another host.
@@ -188,6 +191,7 @@ document.addEventListener('click', event => {
   if (!control || event.ctrlKey || event.metaKey) return;
   if (control.matches('.files a')) document.querySelector(control.hash).open = true;
   else if (control.matches('[data-viewed]')) toggleViewed(control.closest('.file'));
+  else if (control.matches('[data-review]:not(.armed)') && hidesUnreviewed()) arm(control, 'Earlier turns too?');
   else if (control.matches('[data-review]')) setReviewed(control, control.ariaPressed !== 'true');
   else if (control.matches('[data-copy]')) copy(control.previousElementSibling);
   else if (control.matches('.diff :is(.gap a, .load)')) {

@@ -33,7 +33,7 @@ async function send(method, path, body) {
 const isTyping = part => part.contains(document.activeElement) && document.activeElement.matches('input:not([type=checkbox]), select, textarea');
 // A list with a selection stands still, so that the buttons act on the rows that the reader saw.
 const hasInput = part => [...part.querySelectorAll('input, textarea')].some(input => input.checked || input.value !== input.defaultValue);
-const isInUse = part => isTyping(part) || hasInput(part)
+const isInUse = part => isTyping(part) || hasInput(part) || part.matches('[data-reply]:has(textarea:enabled):has(button:disabled)')
   || part.querySelector('.armed') || !getSelection().isCollapsed && part.contains(getSelection().anchorNode);
 
 // What the reader has opened or closed stays so.
@@ -317,8 +317,11 @@ function visit(task) {
 if (sessionStorage.getItem('warning')) say(sessionStorage.getItem('warning'), true);
 sessionStorage.removeItem('warning');
 
-// A merge would leave unsent comments behind.
-const questionOf = ({ dataset }) => dataset.ask ?? (dataset.post?.endsWith('/merge') && writtenComments().length ? 'Merge without your comments?' : undefined);
+function questionOf({ dataset: { ask, post } }) {
+  if (ask || !post?.endsWith('/merge')) return ask;
+  if (writtenComments().length) return 'Merge without your comments?';
+  return hidesUnreviewed() ? 'Merge the earlier turns too?' : undefined;
+}
 
 // Lets a button ask before it acts.
 function arm(button, question) {
@@ -383,7 +386,8 @@ const forms = {
     button.disabled = true;
     // A refresh removes this button once the reply is queued.
     const seen = unmarked();
-    const task = await send('POST', form.dataset.reply, { text, env }).catch(error => { button.disabled = false; throw error; });
+    const task = await checkDraft().then(() => send('POST', form.dataset.reply, { text, env }))
+      .catch(error => { button.disabled = false; throw error; });
     comments.forEach(deleteComment);
     setDraft('reply');
     form.reset();

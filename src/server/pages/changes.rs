@@ -13,7 +13,7 @@ use maud::{Markup, html};
 
 use super::diff::{self, Listing, Shown, View};
 use super::round::merged_url;
-use super::{answer, copyable};
+use super::{Reader, answer, copyable};
 use crate::server::answers::WholeTask;
 use crate::server::api::diffs::with_git;
 use crate::server::merges::GIT_TIMEOUT;
@@ -34,14 +34,22 @@ pub(super) struct TaskChanges {
     last_turn: Option<usize>,
     /// Whether the listing has only those.
     is_last_turn: bool,
+    /// Whether the reader has marked the work before the last turn as reviewed.
+    was_reviewed: bool,
     notes: Vec<String>,
 }
 
 /// Asks git, and falls back to the copy in the store.
-pub(super) async fn read(web: &Web, detail: &TaskDetail, view: &View) -> Answer<TaskChanges> {
+pub(super) async fn read(
+    web: &Web,
+    detail: &TaskDetail,
+    view: &View,
+    reader: &Reader,
+) -> Answer<TaskChanges> {
     let Some(tree) = &detail.worktree else { return Ok(TaskChanges::default()) };
-    let changes =
-        async { from_git(web, detail, web.changes(&detail.task, Some(0)).await.ok()?, view).await };
+    let changes = async {
+        from_git(reader, detail, web.changes(&detail.task, Some(0)).await.ok()?, view).await
+    };
     if let Ok(Some(changes)) = tokio::time::timeout(2 * GIT_TIMEOUT, changes).await {
         return Ok(changes);
     }
@@ -63,13 +71,13 @@ pub(super) async fn read(web: &Web, detail: &TaskDetail, view: &View) -> Answer<
 }
 
 async fn from_git(
-    web: &Web,
+    reader: &Reader,
     detail: &TaskDetail,
     changes: Changes,
     view: &View,
 ) -> Option<TaskChanges> {
     let (whole, checkout) = (range_of(&changes)?, &changes.worktree.repository);
-    let (queue, own) = (web.queue.clone(), changes.clone());
+    let (queue, own) = (reader.queue.clone(), changes.clone());
     let (turn, was_reviewed) =
         match with_git(async move { last_turn(&queue, &own).await }).await.ok()?.ok()? {
             Some((range, was_reviewed)) => (Listing::of(range, checkout).await.ok(), was_reviewed),
@@ -85,6 +93,7 @@ async fn from_git(
             None => Listing::of(whole, checkout).await.ok()?,
         }),
         last_turn,
+        was_reviewed,
         notes: notes(&changes, &detail.task),
         tree: Some(changes.worktree),
     })
@@ -97,12 +106,12 @@ fn diff_url(id: &str, is_last_turn: bool) -> String {
 /// The lines of one file.
 pub(super) async fn file(web: Data<Web>, request: HttpRequest, id: Path<String>) -> HttpResponse {
     let view = View::of(&request);
-    let list = async || {
-        let detail = web.queue.detail(&web.find(&id).await?.id).await?;
-        let missing = || Problem::new(404, "not_found", "the task has no diff");
-        read(&web, &detail, &view).await?.listing.ok_or_else(missing)
-    };
-    answer(&web, &request, async |_| {
+    answer(&web, &request, async |reader| {
+        let list = async || {
+            let detail = web.queue.detail(&web.find(&id).await?.id).await?;
+            let missing = || Problem::new(404, "not_found", "the task has no diff");
+            read(&web, &detail, &view, reader).await?.listing.ok_or_else(missing)
+        };
         diff::file::page(&request, &diff_url(&id, view.all_turns == Some(false)), list).await
     })
     .await
@@ -163,7 +172,7 @@ pub(super) async fn files(detail: &TaskDetail, changes: &TaskChanges, view: &Vie
         @match changes.last_turn {
             None => {},
             Some(0) => span.soft { (if detail.task.has_ended() { "The last turn changed no files." } else { "The last turn has changed no files so far." }) },
-            Some(count) => nav.turns aria-label="Changes" { (tab("Last turn", plural(count, "file"), false)) (tab("All turns", plural(all, "file"), true)) },
+            Some(count) => nav.turns aria-label="Changes" data-hides-unreviewed[is_last_turn && !changes.was_reviewed] { (tab("Last turn", plural(count, "file"), false)) (tab("All turns", plural(all, "file"), true)) },
         }
     };
     let shown = Shown {

@@ -11,9 +11,9 @@ use serde_json::json;
 
 use super::Reader;
 use super::post::{Reply, receive};
+use crate::server::Web;
 use crate::server::access::Scope;
 use crate::server::problem::{Answer, Problem};
-use crate::server::{Web, allowed};
 use crate::view::harmless::harmless;
 
 const MAX_NAME_BYTES: usize = 64;
@@ -21,7 +21,7 @@ const MAX_NAME_BYTES: usize = 64;
 /// Stores one part of a draft. Only the script reads its value.
 pub(super) async fn save(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
     receive(&web, &request, body, Scope::Operate, async |fields| {
-        let author = allowed(&web, &request, Scope::Operate)?.name.unwrap_or_default();
+        let reader = Reader::of(&web, &request, Scope::Operate)?;
         let (task, part, value) =
             (web.find(fields.text("task")).await?, fields.text("part"), fields.get("value"));
         let is_name =
@@ -29,33 +29,35 @@ pub(super) async fn save(web: Data<Web>, request: HttpRequest, body: Payload) ->
         if !is_name || value.is_some_and(|value| value.contains('\0')) {
             return Err(Problem::invalid("this is no part of a draft: reload the page"));
         }
-        save_draft(&web.queue, &author, &task.id, part, value).await?;
+        save_draft(&reader.queue, &task.id, part, value).await?;
         Ok(Reply::Done)
     })
     .await
 }
 
 /// Hands the script the draft of the conversation that begins with this task.
-pub(super) async fn of_conversation(web: &Web, reader: &Reader, task_id: &str) -> Answer<Markup> {
-    let all = drafts(&web.queue, &reader.name).await?.into_iter();
+pub(super) async fn of_conversation(reader: &Reader, task_id: &str) -> Answer<Markup> {
+    let all = drafts(&reader.queue).await?.into_iter();
     let own: BTreeMap<String, String> =
         all.filter(|((id, _), _)| id == task_id).map(|((_, part), value)| (part, value)).collect();
-    Ok(html! { div hidden data-part="draft" data-task=(task_id) data-parts=(json!(own)) {} })
+    Ok(
+        html! { div hidden data-part="draft" data-task=(task_id) data-author=[reader.queue.identity()] data-parts=(json!(own)) {} },
+    )
 }
 
 /// Links to the conversations in which the reader has an unsent draft.
-pub(super) async fn reminder(web: &Web, reader: &Reader) -> Answer<Markup> {
+pub(super) async fn reminder(reader: &Reader) -> Answer<Markup> {
     if !reader.may_operate() {
         return Ok(html! {});
     }
     let ids: BTreeSet<String> =
-        drafts(&web.queue, &reader.name).await?.into_keys().map(|(id, _)| id).collect();
+        drafts(&reader.queue).await?.into_keys().map(|(id, _)| id).collect();
     let mut links = Vec::new();
     for id in &ids {
         // The task may have been removed or discarded since.
-        let turns = web.queue.conversation(id).await?;
+        let turns = reader.queue.conversation(id).await?;
         if let Some(last) = turns.last().filter(|last| !last.is_discarded) {
-            let name = web
+            let name = reader
                 .queue
                 .names(std::slice::from_ref(id))
                 .await?

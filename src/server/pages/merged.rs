@@ -34,16 +34,16 @@ fn diff_url(repository: &str, branch: &str) -> String {
 
 /// Returns all merged branches, and the wanted one unless it has nothing to take.
 async fn read(
-    web: &Web,
+    reader: &Reader,
     which: &Which,
 ) -> Answer<(Vec<MergedBranch>, Option<(MergedReview, Arc<Listing>)>)> {
-    let queue = web.queue.clone();
+    let queue = reader.queue.clone();
     let all = with_git(async move { merged_branches(&queue).await }).await??;
     let is = |wanted: &Option<String>, value: &String| wanted.as_ref().is_none_or(|it| it == value);
     let branch = all
         .iter()
         .find(|it| is(&which.repository, &it.repository) && is(&which.branch, &it.branch));
-    let Some((queue, branch)) = branch.map(|it| (web.queue.clone(), it.clone())) else {
+    let Some((queue, branch)) = branch.map(|it| (reader.queue.clone(), it.clone())) else {
         return Ok((all, None));
     };
     let review = with_git(async move { merged_review(&queue, branch).await }).await??;
@@ -61,8 +61,8 @@ pub(super) async fn file(
     let [repository, branch] =
         [&which.repository, &which.branch].map(|it| it.as_deref().unwrap_or_default());
     let taken = || Problem::new(404, "not_found", "the merged branch has nothing left to take");
-    let list = async || Ok(read(&web, &which).await?.1.ok_or_else(taken)?.1);
-    answer(&web, &request, async |_| {
+    answer(&web, &request, async |reader| {
+        let list = async || Ok(read(reader, &which).await?.1.ok_or_else(taken)?.1);
         diff::file::page(&request, &diff_url(repository, branch), list).await
     })
     .await
@@ -74,7 +74,7 @@ pub(super) async fn page(
     which: Query<Which>,
 ) -> HttpResponse {
     answer(&web, &request, async |reader| {
-        let (all, found) = read(&web, &which).await?;
+        let (all, found) = read(reader, &which).await?;
         let branch = found.as_ref().map(|(review, _)| &review.branch);
         let shown = Shown {
             listing: found.as_ref().map(|(_, listing)| listing),
@@ -87,7 +87,7 @@ pub(super) async fn page(
         let main = html! {
             div.review data-part="merged" {
                 @match &found {
-                    Some((review, listing)) => (summary(review, listing, reader, &drafts::reminder(&web, reader).await?)),
+                    Some((review, listing)) => (summary(review, listing, reader, &drafts::reminder(reader).await?)),
                     None => div.card.first {
                         h1 { "Nothing to take" }
                         p.soft { "This merged branch has no work that your own branch lacks. " a href=(report::PATH) { "Open the report" } }

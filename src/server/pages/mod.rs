@@ -30,6 +30,7 @@ mod timeline;
 use actix_web::http::{Method, header};
 use actix_web::web::{self, Data, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
+use leasehold::Queue;
 use leasehold::client::{Found, TaskFilter, TaskGroup};
 use leasehold::domain::event::EventId;
 use leasehold::domain::words::plural;
@@ -79,13 +80,16 @@ pub(super) struct Page {
 /// Who looks at a page.
 pub(super) struct Reader {
     scope: Scope,
-    /// The name of the token. Empty for the user who runs the server.
-    name: String,
+    /// It acts as the reader, who has their own drafts and marks.
+    queue: Queue,
 }
 
 impl Reader {
-    fn of(caller: Caller) -> Reader {
-        Reader { scope: caller.scope, name: caller.name.unwrap_or_default() }
+    fn of(web: &Web, request: &HttpRequest, needed: Scope) -> Result<Reader, Problem> {
+        let Caller { scope, name } = allowed(web, request, needed)?;
+        let queue =
+            name.map_or_else(|| Ok(web.queue.clone()), |name| web.queue.acting_as(&name))?;
+        Ok(Reader { scope, queue })
     }
 
     fn may_submit(&self) -> bool {
@@ -150,7 +154,7 @@ async fn answer(
     request: &HttpRequest,
     page: impl AsyncFnOnce(&Reader) -> Result<Page, Problem>,
 ) -> HttpResponse {
-    let Ok(reader) = allowed(web, request, Scope::Read).map(Reader::of) else {
+    let Ok(reader) = Reader::of(web, request, Scope::Read) else {
         return see_other("/sign-in");
     };
     // Read before the page, so that the script misses nothing that happens meanwhile.

@@ -61,7 +61,7 @@ pub(super) async fn receive(
     needed: Scope,
     handle: impl AsyncFnOnce(Fields) -> Answer<Reply>,
 ) -> HttpResponse {
-    let reader = allowed(web, request, Scope::Read).map(Reader::of);
+    let reader = Reader::of(web, request, Scope::Read);
     let reply = async {
         allowed(web, request, needed)?;
         handle(read(request, &mut payload).await?).await

@@ -44,7 +44,7 @@ pub(super) async fn page(
             &report,
             &web.queue.timeline(&report).await?,
             since,
-            &drafts::reminder(&web, reader).await?,
+            &drafts::reminder(reader).await?,
         );
         Ok(Page { title: "Report".into(), main })
     })

@@ -42,7 +42,8 @@ pub(super) async fn next(web: Data<Web>, request: HttpRequest) -> HttpResponse {
 pub(super) async fn mark(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
     receive(&web, &request, body, Scope::Operate, async |fields| {
         let task = web.find(fields.text("task")).await?;
-        mark_reviewed(&web.queue, &task.id, fields.get("commit")).await?;
+        let reader = Reader::of(&web, &request, Scope::Operate)?;
+        mark_reviewed(&reader.queue, &task.id, fields.get("commit")).await?;
         Ok(Reply::Done)
     })
     .await
@@ -121,7 +122,7 @@ pub(super) async fn bar(
         |tree: &&Worktree| last.has_ended && tree.branch.is_some() && reader.may_operate();
     let toggle = match tree.filter(is_reviewable) {
         Some(tree) => {
-            toggle(&tree.task_id, &tree.head, reviewed(&web.queue, tree).await?, Some("v"))
+            toggle(&tree.task_id, &tree.head, reviewed(&reader.queue, tree).await?, Some("v"))
         }
         None => html! {},
     };
@@ -138,7 +139,7 @@ pub(super) async fn bar(
                     strong { "another account" } ". To avoid that, start it in the shell that queued the task."
                 }
             }
-            @if has_reply { (drafts::of_conversation(web, reader, &turns[0].task.id).await?) }
+            @if has_reply { (drafts::of_conversation(reader, &turns[0].task.id).await?) }
             p.pending role="status" {}
             @if has_reply { (reply(web, &path, no_reply.as_ref())) }
             div.buttons data-part="decide" {

@@ -143,7 +143,7 @@ async fn result(
     };
     let result = web.task_result(&detail.task).await?;
     let whole = WholeTask { result, ..WholeTask::of(detail, None) };
-    let changes = changes::read(web, detail, view).await?;
+    let changes = changes::read(web, detail, view, reader).await?;
     Ok(html! {
         div.review {
             p.cut data-part="unmerged" {
