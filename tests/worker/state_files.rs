@@ -105,7 +105,7 @@ fn damage_attempts(damage: Damage) {
         gate.lock().unwrap();
         gate
     };
-    let [ended, running, killed] = [Ended, Running, Killed].map(gate);
+    let [stored, ended, running, killed] = [Stored, Ended, Running, Killed].map(gate);
     let cases: Vec<_> = ATTEMPT_FILES
         .iter()
         .flat_map(|(file, phases, named)| phases.iter().map(|at| (*file, *at, named.contains(at))))
@@ -120,13 +120,16 @@ fn damage_attempts(damage: Damage) {
         slot.join(if phase == Stored { "kept" } else { "runs" }).join(format!("{id}.1"))
     };
     let all = || cases.iter().zip(&ids).map(|(case, id)| (*case, id, dir(id, case.1)));
-    for ((_, phase, _), _, dir) in all() {
-        // A guardian that has served a short task creates this file last.
-        until(|| check(phase == Stored || dir.join("guard.sock").exists(), "no socket yet"));
+    for dir in ids.iter().map(|id| dir(id, Running)) {
+        // A guardian that has served a short task creates this file last. If its task ended before that, a lost exit record
+        // would look like a task that had only just started.
+        until(|| check(dir.join("guard.sock").exists(), "no socket yet"));
         let length = |name| dir.join(name).metadata().map_or(0, |file| file.len() as usize);
         let expected = (stdout.len(), stderr.len());
         until(|| check((length("out.log"), length("err.log")) == expected, "no output yet"));
     }
+    stored.unlock().unwrap();
+    until(|| check(all().all(|(.., dir)| dir.exists()), "not all outcomes are stored yet"));
     worker.kill();
     ended.unlock().unwrap();
     for ((file, phase, _), _, dir) in all() {
