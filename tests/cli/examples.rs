@@ -50,7 +50,7 @@ fn the_examples_for_commands_work() {
 fn the_examples_for_agents_work() {
     let desk = Desk::new();
     desk.sh("seq 7 >todo.txt; echo Look | tee review.md >feedback.md; echo test: >Makefile
-        git add .; git commit -qm more; leasehold start");
+        git add .; git commit -qm more; leasehold start; leasehold add --merge 'touch new'");
     for verb in ["agent", "reply", "diff", "merge", "discard"] {
         run_examples(&desk, verb, "leasehold wait --all; git clean -qf");
     }

@@ -111,6 +111,8 @@ class Worktrees(Scenario):
         cards = files()
         self.assertEqual({path for path, card in cards.items() if "open" not in card.attributes}, {"a.lock", "gen.py"})
         self.assertEqual((added(cards[":(z)*"]), len(added(cards["big"]))), (["+1"], 1000))
+        outdated = cards["big"].one(".load").attributes["href"].replace("version=", "version=0")
+        self.assertIn("has changed", self.pages.page(outdated).text)
         (self.server.home / "locked").rename(self.server.home / "unlocked")
         self.assertEqual(added(files()["gen.py"]), ["+1"])
 

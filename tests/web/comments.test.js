@@ -32,7 +32,7 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   const page = await browser.newPage({ viewport: { width, height: isPhone ? 664 : 860 }, hasTouch: isPhone });
   page.setDefaultTimeout(90_000);
   page.on('pageerror', error => faults.push(error.message));
-  page.on('console', message => message.type() === 'error' && faults.push(message.text()));
+  page.on('console', message => message.type() === 'error' && faults.push(`${message.text()} ${message.location().url}`));
 
   const inspect = async name => {
     for (const colorScheme of ['dark', 'light']) {

@@ -15,7 +15,7 @@ for (const width of [1280, 390]) test(`a night is reviewed at ${width} pixels`, 
   const [{ origin }, page] = [new URL(url), await context.newPage()];
   page.setDefaultTimeout(90_000);
   page.on('pageerror', error => faults.push(error.message));
-  page.on('console', message => message.type() === 'error' && faults.push(message.text()));
+  page.on('console', message => message.type() === 'error' && faults.push(`${message.text()} ${message.location().url}`));
   page.on('request', request => new URL(request.url()).origin === origin || faults.push(request.url()));
 
   const inspect = async name => {

@@ -42,9 +42,9 @@ async function postForm(path, fields) {
 
 async function fetchCode(url) {
   const answer = await fetch(url, { signal: AbortSignal.timeout(90_000) });
-  // The file has changed, so the page is out of date.
-  if (answer.status === 404) refresh();
-  const code = new DOMParser().parseFromString(await answer.text(), 'text/html').querySelector('.code');
+  const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
+  if (page.querySelector('[data-outdated]')) refresh();
+  const code = page.querySelector('.code');
   if (!code) throw new Error(answer.statusText);
   return code;
 }

@@ -17,7 +17,7 @@ use super::{Reader, answer, copyable};
 use crate::server::answers::WholeTask;
 use crate::server::api::diffs::with_git;
 use crate::server::merges::GIT_TIMEOUT;
-use crate::server::problem::{Answer, Problem};
+use crate::server::problem::Answer;
 use crate::server::{ROOT, Web};
 use crate::view::harmless::harmless;
 use crate::view::worktrees::{Stat, notes};
@@ -109,8 +109,7 @@ pub(super) async fn file(web: Data<Web>, request: HttpRequest, id: Path<String>)
     answer(&web, &request, async |reader| {
         let list = async || {
             let detail = web.queue.detail(&web.find(&id).await?.id).await?;
-            let missing = || Problem::new(404, "not_found", "the task has no diff");
-            read(&web, &detail, &view, reader).await?.listing.ok_or_else(missing)
+            Ok(read(&web, &detail, &view, reader).await?.listing)
         };
         diff::file::page(&request, &diff_url(&id, view.all_turns == Some(false)), list).await
     })

@@ -60,9 +60,8 @@ pub(super) async fn file(
 ) -> HttpResponse {
     let [repository, branch] =
         [&which.repository, &which.branch].map(|it| it.as_deref().unwrap_or_default());
-    let taken = || Problem::new(404, "not_found", "the merged branch has nothing left to take");
     answer(&web, &request, async |reader| {
-        let list = async || Ok(read(reader, &which).await?.1.ok_or_else(taken)?.1);
+        let list = async || Ok(read(reader, &which).await?.1.map(|(_, listing)| listing));
         diff::file::page(&request, &diff_url(repository, branch), list).await
     })
     .await

@@ -86,7 +86,7 @@ pub(super) fn has_all_changes(lines: &[Line<'_>], file: &DiffFile) -> bool {
 pub(in crate::server::pages) async fn page(
     request: &HttpRequest,
     diff_url: &str,
-    list: impl AsyncFnOnce() -> Answer<Arc<Listing>>,
+    list: impl AsyncFnOnce() -> Answer<Option<Arc<Listing>>>,
 ) -> Answer<Page> {
     let wanted =
         Query::<Wanted>::from_query(request.query_string()).map_err(Problem::invalid)?.into_inner();
@@ -99,15 +99,13 @@ pub(in crate::server::pages) async fn page(
     };
     let found = match Listing::remembered(diff_url).and_then(find) {
         Some(found) => Some(found),
-        None => {
-            let listing = list().await?;
-            listing.remember(diff_url);
-            find(listing)
-        }
+        None => list().await?.inspect(|listing| listing.remember(diff_url)).and_then(find),
     };
-    let changed =
-        || Problem::new(404, "not_found", "this file has changed since the page was loaded");
-    let (listing, file) = found.ok_or_else(changed)?;
+    // The files of a running task change all the time, so this is no error.
+    let Some((listing, file)) = found else {
+        let main = html! { h1 data-outdated { "This file has changed since its page was loaded" } };
+        return Ok(Page { title: "Changed".into(), main });
+    };
     let (title, url) = (file.change.path.clone(), url(diff_url, &file, wanted.hide_whitespace));
     let mut options = PatchOptions::default();
     // A submodule has no lines around its change, and a file that becomes a symlink has two patches.
