@@ -137,7 +137,7 @@ pub async fn reviewed(queue: &Queue, tree: &Worktree) -> Result<Reviewed, Error>
 /// Marks the commit that the user has read of a task's work as reviewed. Without a commit, removes the mark.
 ///
 /// # Errors
-/// [`Error::Invalid`] when the task has no worktree, [`Error::Store`] when the store cannot be written.
+/// [`Error::Argument`] when the task has no worktree, [`Error::Store`] when the store cannot be written.
 pub async fn mark_reviewed(
     queue: &Queue,
     task_id: &str,
