@@ -58,7 +58,7 @@ pub(crate) struct Diff {
     /// Print a description of the merged branch for a pull request, in Markdown
     #[arg(long, conflicts_with_all = ["stat", "name_only", "json", "last_turn", "mark_reviewed"])]
     description: bool,
-    /// Show only what has changed since your last reply
+    /// Show only the changes since your last reply
     #[arg(long, conflicts_with = "merged")]
     last_turn: bool,
     /// Mark the current version as reviewed, instead of showing it

@@ -25,7 +25,7 @@ use crate::domain::text::notation::excerpt;
 /// The entry of [`TaskSettings::shell`] that names the submitter's host. Only tasks on a shared store have it.
 pub(crate) const SUBMIT_HOST: &str = "LEASEHOLD_SUBMIT_HOST";
 
-/// The entry of [`TaskSettings::parameter_env`] that asks for a paused task. It is never stored, so no copy of the task inherits it.
+/// The entry of [`TaskSettings::parameter_env`] that marks a task as held. It is never stored, so no copy of the task inherits it.
 const HOLD: &str = "=hold";
 
 /// The highest resource limit. The kernel and the stores cannot represent larger numbers, or read them as "no limit".
@@ -240,17 +240,17 @@ impl TaskSettings {
         carrier::set(&mut self.parameter_env, options);
     }
 
-    /// Asks that the new task be stored paused.
+    /// Makes the new task start out paused.
     pub(crate) fn hold(&mut self) {
         self.parameter_env.insert(HOLD.into(), String::new());
     }
 
-    /// Whether the new task is to be stored paused.
+    /// Whether the task was submitted with `hold`, and so starts out paused.
     pub fn is_held(&self) -> bool {
         self.parameter_env.contains_key(HOLD)
     }
 
-    /// Removes that request, and returns whether there was one.
+    /// Clears the hold, and returns whether it was set.
     pub(crate) fn take_hold(&mut self) -> bool {
         self.parameter_env.remove(HOLD).is_some()
     }

@@ -27,7 +27,7 @@ pub(super) async fn save(web: Data<Web>, request: HttpRequest, body: Payload) ->
         let is_name =
             part.len() <= MAX_NAME_BYTES && part.bytes().all(|it| it.is_ascii_alphanumeric());
         if !is_name || value.is_some_and(|value| value.contains('\0')) {
-            return Err(Problem::invalid("this is no part of a draft: reload the page"));
+            return Err(Problem::invalid("the draft is not valid: reload the page"));
         }
         save_draft(&reader.queue, &task.id, part, value).await?;
         Ok(Reply::Done)

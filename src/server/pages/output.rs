@@ -1,7 +1,7 @@
 //! The new output of a task, for the script on its page.
 //!
-//! A browser opens only six connections to a server, so the script polls instead of holding a stream. The cursor alone would lose
-//! what a reader knows, such as half of a character or an agent's open line, so the reader is kept for the next poll.
+//! A browser opens only six connections to a server, so the script polls instead of holding a stream. The reader is kept between
+//! polls, because a cursor alone would lose a half-read character or an agent's unfinished line.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};

@@ -331,7 +331,7 @@ impl Submit {
         self.waits() || self.is_paused()
     }
 
-    /// If this task is queued paused, records that as a pause of these tasks or batches.
+    /// Records a pause for these tasks or batches, if this task was submitted with `hold`.
     pub(super) fn record_hold(&self, conn: &mut AnyConn, ids: &[&str]) -> QueryResult<()> {
         if !self.is_paused() {
             return Ok(());

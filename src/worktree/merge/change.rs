@@ -77,8 +77,8 @@ impl Repository {
         Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head))
     }
 
-    /// The part of a diff that came after the commit `earlier` of the same work, without what the work has taken in from its
-    /// base since. `None` if that is the whole diff.
+    /// The changes since the commit `earlier` of the same work. Commits that were merged in from the base meanwhile are left
+    /// out. `None` if that is the whole diff.
     pub(crate) fn changes_after(
         &self,
         earlier: &str,
