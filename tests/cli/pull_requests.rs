@@ -71,6 +71,15 @@ fn on_github(number: u32, title: &str, body: &str) -> Value {
 }
 
 #[test]
+fn a_row_that_is_not_queued_again_is_named_with_its_issue() {
+    let desk = Desk::new();
+    let append = r#"echo '[{"number":12}]' | leasehold add -n issues --append-by number --each - true {number}"#;
+    desk.sh(&format!("{append}; leasehold cancel issues.1"));
+    let said = desk.run(append).err;
+    assert!(said.contains("cancelled, and not queued again: issues.1 (number=12);"), "{said}");
+}
+
+#[test]
 fn an_issue_is_queued_once_with_its_text_and_its_title() {
     let team = Team::new();
     let said = team.evening(

@@ -42,8 +42,10 @@ pub struct Appended {
     pub lookalikes: Vec<TaskRef>,
     /// The names of the new tasks whose rows are ticked off. The CLI skips such items in a list, but other clients may send them.
     ticked: Vec<String>,
-    /// The known rows that the input now has with other values, each with the value that identifies it.
-    edited: Vec<String>,
+    /// With `--append-by`, each known row's identifying value, such as `number=12`, by the id of its task.
+    keys: HashMap<String, String>,
+    /// The known rows that the input now has with other values.
+    edited: Vec<TaskRef>,
     is_of_agents: bool,
     /// The variables in which the new rows differ from the earlier ones.
     other_variables: Vec<String>,
@@ -84,6 +86,16 @@ impl Appended {
         }
     }
 
+    /// Adds the identifying values, since the number in a task's name is easily taken for that of its issue.
+    fn list(&self, tasks: Vec<&TaskRef>) -> Option<String> {
+        if self.keys.is_empty() {
+            return TaskRef::list(tasks);
+        }
+        listed(
+            tasks.iter().filter_map(|task| Some(format!("{task} ({})", self.keys.get(&task.id)?))),
+        )
+    }
+
     /// Names the given rows that have no result, and were not queued again.
     pub fn warnings(&self) -> Vec<String> {
         const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, queue it outside the batch";
@@ -99,7 +111,7 @@ impl Appended {
             groups.entry(group).or_default().push(&row.task);
         }
         let named = groups.into_iter().filter_map(|((how, advice), tasks)| {
-            Some(format!("{how}, and not queued again: {}; {advice}", TaskRef::list(tasks)?))
+            Some(format!("{how}, and not queued again: {}; {advice}", self.list(tasks)?))
         });
         let repeated = format!(
             "left out {} of the input, since each row runs once",
@@ -116,7 +128,7 @@ impl Appended {
             }
             false => "`leasehold edit TASK` or `leasehold retry TASK` takes another command",
         };
-        let edited = listed(&self.edited).map(|names| {
+        let edited = self.list(self.edited.iter().collect()).map(|names| {
             format!("edited in the input, and not queued again: {names}; the edit was ignored, but {advice}")
         });
         let variables = listed(&self.other_variables).map(|names| format!(
@@ -305,7 +317,12 @@ impl Queue {
         }
         appended.added = offset + 1..total + 1;
         if let Some((earlier, by)) = earlier.zip(by).filter(|_| !known_places.is_empty()) {
-            appended.edited = self.edited_rows(batch, earlier, by, &known_places).await?;
+            let shown = |(id, place): (&String, &usize)| {
+                let value = key.of(&given.row(*place)).concat();
+                (id.clone(), excerpt(&masked(&format!("{by}={value}"))))
+            };
+            appended.keys = known_places.iter().map(shown).collect();
+            appended.edited = self.edited_rows(batch, earlier, &known_places).await?;
             appended.is_of_agents = batch.template.settings.agent.is_some();
         }
         for (place, number) in places.iter().zip(appended.added.clone()) {
@@ -390,17 +407,13 @@ impl Queue {
         &self,
         batch: &NewBatch,
         earlier: &BatchRow,
-        by: &str,
         places: &HashMap<String, usize>,
-    ) -> Result<Vec<String>, Error> {
+    ) -> Result<Vec<TaskRef>, Error> {
         let given = &batch.parameters;
         let Some((new, old)) = batch.keys_of_used_columns(earlier) else { return Ok(Vec::new()) };
-        let key = batch.key_in(given.columns(), Some(by))?;
         let edited = |(stored, KnownRow { task, .. }): (Vec<String>, _)| {
             let row = given.row(*places.get(&task.id)?);
-            (new.of(&row) != stored).then(|| {
-                format!("{task} ({})", excerpt(&masked(&format!("{by}={}", key.of(&row).concat()))))
-            })
+            (new.of(&row) != stored).then_some(task)
         };
         Ok(self.known_rows(earlier, &old).await?.into_iter().filter_map(edited).collect())
     }
