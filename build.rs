@@ -1,4 +1,5 @@
-//! Rebuilds the crate when its embedded migrations change, identifies the commit that is built, and chooses linker options.
+//! Rebuilds the crate when its embedded migrations change, identifies the commit that is built, and chooses the system layer and
+//! linker options.
 
 use std::path::Path;
 use std::process::Command;
@@ -14,6 +15,10 @@ fn main() {
     let suffix = if commit.is_empty() { String::new() } else { format!(" ({commit:.7})") };
     println!("cargo:rustc-env=BUILD_VERSION={}{suffix}", env!("CARGO_PKG_VERSION"));
     println!("cargo:rustc-env=BUILD_COMMIT_TIME={time}");
+    println!("cargo:rustc-check-cfg=cfg(client_only)");
+    if is_client() {
+        println!("cargo:rustc-cfg=client_only");
+    }
     if Path::new("PKG-INFO").exists() {
         // maturin's sdist has no executable files, and pip would install the script as it is.
         let _ = output_of("chmod", &["+x", "python/leasehold.data/scripts/leasehold-studio"]);
@@ -28,6 +33,13 @@ fn main() {
         // tests/support/as-user can then map it in huge pages.
         println!("cargo:rustc-link-arg-bins=-Wl,-z,max-page-size=0x200000");
     }
+}
+
+/// Whether the program gets no store and no worker. src/process/os/mod.rs explains that.
+fn is_client() -> bool {
+    println!("cargo:rerun-if-env-changed=LEASEHOLD_CLIENT_ONLY");
+    env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system != "linux")
+        || env::var("LEASEHOLD_CLIENT_ONLY").is_ok_and(|switch| switch == "1")
 }
 
 fn is_release() -> bool {

@@ -27,9 +27,22 @@ pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{die_of, with_terminal_signals_blocked};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
-    DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,
-    checks_directory, git_command, has_uncommitted, included_files, lacks_packages,
+    CASE_MARK, DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,
+    checks_directory, clash_by_case, git_command, has_uncommitted, included_files, lacks_packages,
 };
+
+/// The program's share of `process/os/`.
+pub mod os {
+    pub use crate::process::os::procfs::{
+        Environment, OWN_PROGRAM, STDIN_PATHS, arguments_of, cgroups_of, first_child_of,
+        may_gain_privileges, own_cgroups, program_of, threads_of,
+    };
+    pub use crate::process::os::users::user_name;
+    pub use crate::process::os::{
+        IS_CLIENT, Peer, address_without_file, close_when_stuck, peer_of, pseudo_terminal,
+        sync_file,
+    };
+}
 
 /// The same queue for showing tasks: on PostgreSQL it reads only the beginning of large arguments, and no standard input.
 pub fn abridged(queue: &crate::Queue) -> crate::Queue {

@@ -13,6 +13,8 @@ SHARED = r"(schedule_runs|dispatch_outbox)"
 UPGRADING = "docs/guides/upgrading.md"
 MAX_MANUAL_WORDS = 28_000
 STATUS_RULE = "Only change.rs writes a status"
+SYSTEM_RULE = "Only src/process/os names /proc, uses the C library, or depends on the system"
+SYSTEM_CODE = r'"/(proc|sys)["/]|\blibc::|\bos::linux\b|\btarget_os\b|\bclient_only\b'
 # Besides stored_text.rs, these read the messages of agents, git, databases, the system and serde.
 MESSAGE_READERS = "|".join(
     [
@@ -142,6 +144,9 @@ def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
                     yield rule, f"{name}:{len(code[: found.start() + 1].splitlines())}"
         if re.fullmatch(r"src/(?!store/ops/change[./]).*\.rs", name) and assigns_status(code):
             yield STATUS_RULE, name
+        if re.fullmatch(r"src/(?!process/os/|main\.rs|.*\btests[./]).*\.rs", name):
+            before_tests = re.split(r"#\[cfg\(test\)\]\nmod \w+ \{", code)[0]
+            yield from ((SYSTEM_RULE, f"{name}: {it[0]}") for it in re.finditer(SYSTEM_CODE, before_tests))
         if not name.startswith("tests/") and re.search(r"/(root|home|Users|work|mnt)/[\w.-]", text):
             yield "No path of a particular machine", name
         if name.endswith(".md"):

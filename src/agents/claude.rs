@@ -12,6 +12,7 @@ use crate::domain::ending::Cost;
 use crate::domain::ending::rounded_usd;
 use crate::domain::payer::Payer;
 use crate::domain::quota::WeeklyUsage;
+use crate::process::os::procfs::MOUNT_IN_SANDBOX;
 
 pub(super) static AGENT: Agent = Agent {
     name: "claude",
@@ -67,7 +68,7 @@ pub(super) static AGENT: Agent = Agent {
     budget_flag: Some("--max-budget-usd"),
     reports_weekly_usage: true,
     partial_flag: Some("--include-partial-messages"),
-    sandbox: Sandbox::Bubblewrap(&["bwrap", "socat"], &["--proc", "/proc"]),
+    sandbox: Sandbox::Bubblewrap(&["bwrap", "socat"], MOUNT_IN_SANDBOX),
     parse,
     plain_error,
     noise: &[],

@@ -103,7 +103,7 @@ fn values(at: &Position<'_>, arg: &Arg, flag: &str, start: &str) -> Offer {
             let is_program = !at.is_in_command && flag.is_empty() && !start.contains('/');
             return if is_program { Offer::Programs } else { Offer::Files };
         }
-        _ if is(&["FILE", "DIR", "PATH"])
+        _ if is(&["FILE", "DIR", "DIR|URL", "PATH"])
             || arg.get_value_parser().type_id() == TypeId::of::<PathBuf>() =>
         {
             return Offer::Files;

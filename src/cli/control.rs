@@ -2,13 +2,12 @@
 
 use std::env;
 use std::ffi::OsStr;
-use std::fs;
 use std::io::Read;
-use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
 
 use leasehold::environment::Variables;
+use leasehold::internal::os::{Environment, arguments_of, first_child_of, threads_of};
 use leasehold::process::libpq;
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -81,20 +80,13 @@ pub(crate) fn variable_of(worker: Pid, name: &str) -> Option<(&str, String)> {
 
 /// Empty if they cannot be read.
 pub(crate) fn variables_of(worker: Pid) -> Variables {
-    let entries =
-        fs::read(format!("/proc/{}/environ", worker.as_raw_nonzero())).unwrap_or_default();
-    let variable = |entry: &[u8]| {
-        let mut parts = entry.splitn(2, |byte| *byte == b'=').map(OsStr::from_bytes);
-        Some((parts.next()?.into(), parts.next()?.into()))
-    };
-    entries.split(|byte| *byte == 0).filter_map(variable).collect()
+    let environment = Environment::of(worker.as_raw_pid()).unwrap_or_default();
+    environment.variables().map(|(name, value)| (name.into(), value.into())).collect()
 }
 
 /// Whether systemd has started this worker.
 pub(crate) fn is_of_systemd(worker: Pid) -> Result<bool, Failure> {
-    let environment = fs::read(format!("/proc/{}/environ", worker.as_raw_nonzero()))?;
-    let mut variables = environment.split(|byte| *byte == 0);
-    let is_told = variables.any(|variable| variable.starts_with(b"NOTIFY_SOCKET="));
+    let is_told = Environment::of(worker.as_raw_pid())?.get("NOTIFY_SOCKET").is_some();
     Ok(is_told && !words_of(worker)?.iter().any(|word| word == BACKGROUND || word == SUPERVISED))
 }
 
@@ -102,18 +94,16 @@ pub(crate) fn is_of_systemd(worker: Pid) -> Result<bool, Failure> {
 pub(crate) fn worker_of(process: Pid) -> Result<Option<i32>, Failure> {
     let pid = process.as_raw_nonzero().get();
     // Workers of earlier releases have the option of today's supervisor, and threads.
-    let threads = fs::read_dir(format!("/proc/{pid}/task"))?.count();
+    let threads = threads_of(pid)?;
     if threads > 1 || !words_of(process)?.iter().any(|word| word == BACKGROUND) {
         return Ok(Some(pid));
     }
-    let children = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children"));
-    Ok(children.map_or(Some(pid), |children| children.split(' ').next()?.parse().ok()))
+    Ok(first_child_of(pid).unwrap_or(Some(pid)))
 }
 
 /// The command line of a process.
 fn words_of(process: Pid) -> Result<Vec<String>, Failure> {
-    let line = fs::read_to_string(format!("/proc/{}/cmdline", process.as_raw_nonzero()))?;
-    Ok(line.split_terminator('\0').map(str::to_owned).collect())
+    Ok(arguments_of(process.as_raw_pid())?)
 }
 
 fn after(words: impl Iterator<Item = String>, verb: &str) -> Vec<String> {

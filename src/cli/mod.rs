@@ -28,6 +28,7 @@ use std::process::ExitCode;
 
 use clap::{ArgMatches, Args, Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use futures_util::future::LocalBoxFuture;
+use leasehold::internal::os::IS_CLIENT;
 
 use args::store::StoreOption;
 use commands::{
@@ -168,6 +169,9 @@ pub(crate) fn main() -> ExitCode {
     failure::report_panics();
     let run = || {
         if std::env::args_os().nth(1).is_some_and(|word| word == link::messages::RELAY) {
+            if IS_CLIENT {
+                return Err(Failure::Refused("a box needs leasehold for Linux".into()));
+            }
             return Ok(remote::relay::run().map(|()| ExitCode::SUCCESS)?);
         }
         link::forwarded::forwarded().iter().for_each(|this| this.set_up());
@@ -178,7 +182,7 @@ pub(crate) fn main() -> ExitCode {
         runtime.shutdown_background();
         Ok(code.unwrap_or_else(|failure| {
             let code = failure.report();
-            if !matches!(cli.verb, Some(Verb::StudioBridge(_))) {
+            if !IS_CLIENT && !matches!(cli.verb, Some(Verb::StudioBridge(_))) {
                 studio::name_stranded_runs(&cli.store);
             }
             code
@@ -272,6 +276,21 @@ fn boxed<'a, F: Future + 'a>(verb: impl FnOnce() -> F) -> LocalBoxFuture<'a, F::
     Box::pin(verb())
 }
 
+/// Runs the few verbs that a client has without a box.
+fn run_without_queue(cli: &Cli) -> Result<ExitCode, Failure> {
+    match &cli.verb {
+        Some(Verb::Completions(verb)) => verb.run(configured()?)?,
+        Some(Verb::Man(verb)) => verb.run(configured()?)?,
+        Some(Verb::Doctor(verb)) if !verb.check_client(None)? => return Ok(ExitCode::FAILURE),
+        Some(Verb::Doctor(_)) => {}
+        Some(Verb::Init(_)) if cli.store.local && commands::init::forget_host()? => {
+            failure::say("this client has no queue of its own, so commands now need --remote HOST");
+        }
+        _ => return Err(remote::needs_box(&cli.store)?),
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
 async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
     let store = &cli.store;
     if let Some(target) = remote::target(store, &cli.matches)? {
@@ -280,7 +299,15 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         {
             return Ok(ExitCode::SUCCESS);
         }
-        return boxed(|| remote::laptop::run(&target, remote::Call(&cli.matches))).await;
+        let is_sound = match &cli.verb {
+            Some(Verb::Doctor(doctor)) if IS_CLIENT => doctor.check_client(Some(&target.host))?,
+            _ => true,
+        };
+        let code = boxed(|| remote::laptop::run(&target, remote::Call(&cli.matches))).await?;
+        return Ok(if is_sound { code } else { ExitCode::FAILURE });
+    }
+    if IS_CLIENT {
+        return run_without_queue(cli);
     }
     if let Some(this) = link::forwarded::forwarded().filter(|this| this.submits) {
         boxed(|| remote::before_submit::run(this, store)).await;

@@ -9,6 +9,7 @@ use std::process::{ExitCode, ExitStatus, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use leasehold::internal::os::OWN_PROGRAM;
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::io::AsyncReadExt;
 use tokio::process::{Child, ChildStderr, Command};
@@ -149,7 +150,7 @@ impl Supervisor {
         let mut worker = Command::new(if is_installed {
             &self.program
         } else {
-            std::path::Path::new("/proc/self/exe")
+            std::path::Path::new(OWN_PROGRAM)
         });
         let mut words: Vec<String> = env::args().skip(1).collect();
         if let Some(word) = words.iter_mut().find(|word| *word == BACKGROUND) {

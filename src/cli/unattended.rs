@@ -1,9 +1,8 @@
 //! Checks that a worker can run unattended, for `start`, `service install` and `doctor`.
 
-use std::fs;
-
 use clap::Command;
 use leasehold::agents::{AGENTS, Agent};
+use leasehold::internal::os::cgroups_of;
 use leasehold::internal::{Inhibitor, has_system_bus, overridden_login};
 use rustix::process::{Pid, getpid};
 
@@ -68,9 +67,8 @@ fn sleep(options: &WorkerOptions) -> Option<Verdict> {
 }
 
 fn logout(process: Pid) -> Verdict {
-    let groups = fs::read_to_string(format!("/proc/{}/cgroup", process.as_raw_nonzero()));
     let ends = |why| format!("logging out ends the worker and its tasks, since {why}");
-    match logout_of(&groups.unwrap_or_default()) {
+    match logout_of(&cgroups_of(process.as_raw_pid())) {
         None => Ok("the worker outlives a logout".into()),
         Some(Logout::KillsSession) => Err((
             ends("logind has KillUserProcesses=yes"),

@@ -79,6 +79,7 @@ pub const ERROR_CODES: &[(&str, &str)] = &[
     ("store_forked", "The process was forked from one that uses the store."),
     ("store_full", "The disk is full."),
     ("store_missing", "The store does not exist yet."),
+    ("store_needs_linux", "Only Linux can open a store."),
     ("store_not_a_database", "The file is not an SQLite database."),
     ("store_not_durable", "The settings of the database could lose committed changes."),
     ("store_outcome_unknown", "The connection was lost during a commit."),

@@ -8,7 +8,7 @@ use tracing::{info, warn};
 
 use super::smi;
 use crate::domain::gpus::{Device, GpuProcess, Gpus, IgnoredProcesses, Listed};
-use crate::process::children::stat_of;
+use crate::process::os::procfs::stat_of;
 
 /// How long an answer is good enough to assign a device.
 const FRESH: Duration = Duration::from_millis(500);

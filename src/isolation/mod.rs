@@ -19,12 +19,12 @@ pub(crate) use mounts::View;
 use crate::domain::isolation::Isolation;
 use crate::environment::Variables;
 use crate::process::disk::is_real;
+use crate::process::os::procfs::{MOUNT_IN_SANDBOX, restricts_namespaces};
 use crate::process::program::find;
 use crate::process::search_path::absolute_only;
 use crate::process::temp_file::OwnedFile;
 use mounts::Mounts;
 
-const APPARMOR_RULE: &str = "/proc/sys/kernel/apparmor_restrict_unprivileged_userns";
 const CONTAINER_MARKS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
 /// Unlike bubblewrap, the shell exits with 126 or 127 if the program cannot be run.
 const LAUNCHER: [&str; 5] = ["--", "/bin/sh", "-c", "exec \"$@\"", "sh"];
@@ -68,7 +68,7 @@ impl Isolator {
             let mut command = vec![program.clone().into_os_string()];
             let shared = "--unshare-user --unshare-pid --unshare-ipc --cap-drop ALL --ro-bind / / --dev /dev";
             command.extend(shared.split(' ').map(Into::into));
-            command.extend(["--proc", "/proc"].iter().filter(|_| has_proc).map(Into::into));
+            command.extend(MOUNT_IN_SANDBOX.iter().filter(|_| has_proc).map(Into::into));
             let mut trial = Command::new(&program);
             trial
                 .args(&command[1..])
@@ -86,10 +86,8 @@ impl Isolator {
         start(true).or_else(|why| match start(false) {
             Ok(weaker) if self.may_share_proc => Ok(weaker),
             weaker => {
-                let is_restricted =
-                    fs::read(APPARMOR_RULE).is_ok_and(|rule| rule.starts_with(b"1"));
                 let is_contained = CONTAINER_MARKS.iter().any(|mark| fs::metadata(mark).is_ok());
-                let remedy = remedy(weaker.is_ok(), is_restricted, is_contained);
+                let remedy = remedy(weaker.is_ok(), restricts_namespaces(), is_contained);
                 Err(format!("isolation cannot start ({why}); {remedy}"))
             }
         })

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use crate::domain::isolation::Isolation;
 use crate::environment::Variables;
 use crate::process::disk::{children, is_real};
+use crate::process::os::procfs::unix_sockets;
 
 /// These hold the sockets and the temporary files of other programs.
 const PRIVATE: [&str; 4] = ["/tmp", "/var/tmp", "/dev/shm", "/run"];
@@ -198,10 +199,7 @@ impl Mounts {
 
 /// The files of all Unix sockets that are in use on this machine.
 fn sockets() -> Vec<PathBuf> {
-    let table = fs::read("/proc/net/unix").unwrap_or_default();
-    let table = String::from_utf8_lossy(&table);
-    let mut paths: Vec<&str> =
-        table.lines().filter_map(|line| Some(&line[line.find(" /")? + 1..])).collect();
+    let mut paths = unix_sockets();
     paths.sort_unstable();
     paths.dedup();
     let paths = paths.into_iter().filter_map(|path| fs::canonicalize(path).ok());

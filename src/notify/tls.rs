@@ -12,6 +12,7 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use crate::domain::notification::{Failed, HttpTarget};
 use crate::off_thread::off_thread;
+use crate::process::os::trusted_certificates;
 
 /// The TLS settings. The certificate authorities are read when they are first needed.
 #[derive(Debug, Default)]
@@ -48,7 +49,7 @@ impl Tls {
 fn read_config() -> io::Result<ClientConfig> {
     let mut roots = RootCertStore::empty();
     // Ignore unreadable certificates as long as others are readable.
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+    roots.add_parsable_certificates(trusted_certificates().into_iter().map(Into::into));
     if roots.is_empty() {
         return Err(io::Error::other(
             "no CA certificates found: install ca-certificates, or name a file in SSL_CERT_FILE",

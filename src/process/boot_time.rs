@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rustix::time::{ClockId, clock_gettime};
+use super::os::since_boot;
 
 /// A time of `CLOCK_BOOTTIME`. This clock runs while the machine sleeps, and nobody can set it. All
 /// processes of a machine see the same time.
@@ -15,9 +15,7 @@ impl BootTime {
 
     /// The current time.
     pub fn now() -> Self {
-        let now = clock_gettime(ClockId::Boottime);
-        let seconds = u64::try_from(now.tv_sec).unwrap_or(0);
-        Self(seconds.saturating_mul(1_000_000_000) + u64::try_from(now.tv_nsec).unwrap_or(0))
+        Self(nanos(since_boot()))
     }
 
     /// The time this many nanoseconds after the machine was started.

@@ -4,22 +4,18 @@ use std::fs::read_to_string;
 use std::num::NonZero;
 use std::path::Path;
 
-use super::cgroup::{Version, memory_cgroup};
+use super::os::cgroup::{Version, memory_cgroup};
+use super::os::procfs::installed_memory;
 use crate::domain::resources::{Amounts, MAX_AMOUNT, MIB};
 
 /// The capacity of this machine, within the affinity and the cgroup limits of this process.
 pub(crate) fn detect() -> Amounts {
     // The standard library reads the affinity and the CPU quotas of both cgroup versions.
     let cpus = std::thread::available_parallelism().map_or(1, NonZero::get) as u64;
-    let installed = read_to_string("/proc/meminfo").ok().and_then(|text| installed_memory(&text));
+    let installed = installed_memory();
     let limit = memory_cgroup().and_then(|(own, version)| lowest_limit(&own, version));
     let bytes = installed.into_iter().chain(limit).min().unwrap_or(0);
     Amounts { cpus, mib: (bytes / MIB).min(MAX_AMOUNT) }
-}
-
-fn installed_memory(meminfo: &str) -> Option<u64> {
-    let line = meminfo.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
-    line.split_whitespace().next()?.parse::<u64>().ok()?.checked_mul(1024)
 }
 
 /// The limits of all ancestors apply too. A cgroup without one has the word `max`, or a huge number.
@@ -43,6 +39,5 @@ mod tests {
             std::fs::write(dir.join("memory.max"), limit).unwrap();
         }
         assert_eq!(lowest_limit(&own, Version::Two), Some(2048));
-        assert_eq!(installed_memory("MemTotal:     16 kB\nMemFree: 1 kB\n"), Some(16_384));
     }
 }

@@ -1,6 +1,5 @@
-//! Asks the kernel about any process: its children, parent and group, and whether it has ended.
+//! Signals and reaps children, and tells whether a process or its group has ended.
 
-use std::io;
 use std::os::fd::OwnedFd;
 use std::time::{Duration, Instant};
 
@@ -12,39 +11,7 @@ use rustix::process::{
 };
 use rustix::time::Timespec;
 
-/// Some fields of `/proc/PID/stat`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Stat {
-    /// Not a zombie.
-    pub is_alive: bool,
-    pub parent: i32,
-    pub group: i32,
-    /// The start time in clock ticks. Together with the process id it identifies one process, although ids are reused.
-    pub started: u64,
-}
-
-/// Returns nothing if the process is gone.
-pub(crate) fn stat_of(pid: i32) -> Option<Stat> {
-    parse(&std::fs::read(format!("/proc/{pid}/stat")).ok()?)
-}
-
-/// Reads `pid (name) state parent group ...`. The name can contain any byte, even `)`.
-fn parse(stat: &[u8]) -> Option<Stat> {
-    let end = stat.iter().rposition(|byte| *byte == b')')?;
-    let mut fields = std::str::from_utf8(&stat[end + 1..]).ok()?.split_ascii_whitespace();
-    Some(Stat {
-        is_alive: !matches!(fields.next()?, "Z" | "X"),
-        parent: fields.next()?.parse().ok()?,
-        group: fields.next()?.parse().ok()?,
-        started: fields.nth(16)?.parse().ok()?,
-    })
-}
-
-/// Returns the ids of all processes.
-pub(crate) fn processes() -> io::Result<impl Iterator<Item = i32>> {
-    let entries = std::fs::read_dir("/proc")?.flatten();
-    Ok(entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()))
-}
+use super::os::procfs::{Stat, arguments_of, processes, stat_of};
 
 /// Whether a process of this group is alive. Zombies do not count, because their parent may reap
 /// them late. If `/proc` cannot be read, this returns true.
@@ -63,9 +30,8 @@ pub(crate) fn is_descendant(pid: i32) -> bool {
 /// Whether git started this process in the background on its own, so that killing it loses no work. Since git 2.47, every
 /// commit leaves one running for a moment.
 pub(crate) fn is_git_daemon(pid: i32) -> bool {
-    let command = std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
-    let command = String::from_utf8_lossy(&command);
-    match command.split('\0').collect::<Vec<_>>()[..] {
+    let words = arguments_of(pid).unwrap_or_default();
+    match Vec::from_iter(words.iter().map(String::as_str))[..] {
         [program, "maintenance", "run", "--auto", ..]
         | [program, "gc", "--auto", ..]
         | [program, "credential-cache--daemon" | "fsmonitor--daemon", ..] => {
@@ -93,15 +59,6 @@ pub(crate) fn reap(child: Pid) -> Result<Option<WaitIdStatus>, Errno> {
     waitid(WaitId::Pid(child), WaitIdOptions::EXITED | WaitIdOptions::NOHANG)
 }
 
-/// Returns the children of a process, including zombies. Empty if the kernel does not list them.
-pub(crate) fn children_of(pid: i32) -> Vec<i32> {
-    let threads = std::fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
-    let lists = threads.map(|thread| std::fs::read_to_string(thread.path().join("children")));
-    // The kernel writes a blank after each number, so the lists can be joined.
-    let children: String = lists.flatten().collect();
-    children.split_ascii_whitespace().filter_map(|pid| pid.parse().ok()).collect()
-}
-
 /// Waits until `patience` at the latest. Returns whether the process has ended.
 pub(crate) fn has_left(process: &OwnedFd, patience: Option<Instant>) -> bool {
     loop {
@@ -119,32 +76,8 @@ pub(crate) fn has_left(process: &OwnedFd, patience: Option<Instant>) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
     #[test]
-    fn stat_shows_parent_group_and_start_time() {
-        let mut child = std::process::Command::new("sleep").arg("60").spawn().unwrap();
-        let stat = stat_of(child.id().cast_signed()).unwrap();
-        assert_eq!(stat.parent, std::process::id().cast_signed());
-        assert_eq!(stat.group, rustix::process::getpgrp().as_raw_nonzero().get());
-        let ours = stat_of(std::process::id().cast_signed()).unwrap();
-        assert!(0 < ours.started && ours.started <= stat.started, "{ours:?} {stat:?}");
-        child.kill().unwrap();
-        child.wait().unwrap();
-    }
-
-    #[test]
-    fn a_process_name_cannot_fake_the_other_fields() {
-        let rest = "9 0 -1 0 0 0 0 0 0 0 0 0 0 0 0 0 5";
-        let is_member = |stat: &str| {
-            parse(format!("{stat} {rest}").as_bytes())
-                .is_some_and(|stat| stat.is_alive && stat.group == 6)
-        };
-        assert!(is_member("7 (sh) S 1 6"));
-        assert!(is_member("7 (a) Z 1 0 (b)) R 1 6"));
-        assert!(!is_member("7 (sh) Z 1 6"));
-        assert!(!is_member("7 (x) S 1 6 9 0) S 1 0"));
-        assert!(!is_member(""));
-        assert!(has_living_members(rustix::process::getpgrp()));
+    fn the_group_of_this_process_is_alive() {
+        assert!(super::has_living_members(rustix::process::getpgrp()));
     }
 }

@@ -4,13 +4,12 @@
 //! checkpoint and exit with 0. The evidence is that the task's parent got the signal too, at most a moment later.
 
 use std::io;
-use std::os::fd::OwnedFd;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use rustix::io::read;
+use rustix::process::Signal;
 
 /// The result of a shorter run is never delayed, unless it looks terminated.
 const SHORT_RUN: Duration = Duration::from_secs(1);
@@ -19,7 +18,10 @@ const DELAY_IF_TERMINATED: Duration = Duration::from_secs(1);
 
 /// Whether this is the exit code of a process that SIGTERM or SIGHUP killed, or of a shell whose command it killed.
 fn looks_terminated(code: i32) -> bool {
-    [libc::SIGTERM, libc::SIGHUP].iter().any(|signal| code == -signal || code == 128 + signal)
+    [Signal::TERM, Signal::HUP]
+        .map(Signal::as_raw)
+        .iter()
+        .any(|signal| code == -signal || code == 128 + signal)
 }
 
 /// How long a parent waits for its own SIGTERM before it accepts this exit code.
@@ -31,14 +33,6 @@ pub(crate) fn result_delay(code: i32, ran_for: Duration) -> Duration {
     } else {
         (ran_for / 10).min(MAX_DELAY)
     }
-}
-
-/// Takes the next signal from a signalfd, and returns the pid of its sender.
-pub(crate) fn next_sender(signals: &OwnedFd) -> Option<i32> {
-    let mut info = [0; size_of::<libc::signalfd_siginfo>()];
-    read(signals, &mut info).ok()?;
-    let pid = info[std::mem::offset_of!(libc::signalfd_siginfo, ssi_pid)..].first_chunk()?;
-    Some(i32::from_ne_bytes(*pid))
 }
 
 /// An idle child that a shutdown kills. A worker without guardians needs one, since its own SIGTERM may only ask it to drain.

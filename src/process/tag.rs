@@ -6,8 +6,7 @@
 
 use std::ffi::CStr;
 
-use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-
+use super::os::{self, procfs};
 use crate::domain::fnv::fnv;
 
 /// The variables with the task's id, the attempt's number, and a random mark of the attempt.
@@ -38,9 +37,7 @@ impl Tag {
 
     /// The tag of a process. A zombie still has it.
     pub fn of_process(pid: i32) -> Option<Tag> {
-        let limits = std::fs::read_to_string(format!("/proc/{pid}/limits")).ok()?;
-        let values = limits.lines().find_map(|line| line.strip_prefix("Max file locks"))?;
-        values.split_ascii_whitespace().next()?.parse().ok().map(Tag)
+        procfs::tag_of(pid).map(Tag)
     }
 
     pub fn is_of(self, task_id: &str, attempt: i32) -> bool {
@@ -49,7 +46,6 @@ impl Tag {
 
     /// Tags this process. If an administrator has set a hard limit, this fails, and only the variables identify it.
     pub fn apply(self) {
-        let limit = Rlimit { current: Some(self.0), ..getrlimit(Resource::Locks) };
-        let _ = setrlimit(Resource::Locks, limit);
+        let _ = os::set_tag(self.0);
     }
 }

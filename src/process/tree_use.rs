@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use super::children::{children_of, stat_of};
+use super::os::procfs::{children_of, name_of, resident_bytes_of, stat_of};
 
 /// The resource use of all descendants of a process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -19,9 +19,8 @@ impl TreeUse {
     pub fn below(root: u32) -> Self {
         let mut sum = Self::default();
         for pid in descendants(root) {
-            let status = std::fs::read_to_string(format!("/proc/{pid}/status"));
             // Zombies and ended processes have no memory.
-            if let Some(bytes) = status.ok().as_deref().and_then(resident_bytes) {
+            if let Some(bytes) = resident_bytes_of(pid) {
                 sum.processes += 1;
                 sum.resident_bytes += bytes;
             }
@@ -36,8 +35,8 @@ pub fn programs_below(root: u32) -> BTreeMap<String, usize> {
     let mut programs = BTreeMap::new();
     for pid in descendants(root).into_iter().filter(|pid| stat_of(*pid).is_some_and(|s| s.is_alive))
     {
-        if let Ok(name) = std::fs::read_to_string(format!("/proc/{pid}/comm")) {
-            *programs.entry(name.trim_end().to_owned()).or_default() += 1;
+        if let Some(name) = name_of(pid) {
+            *programs.entry(name).or_default() += 1;
         }
     }
     programs
@@ -52,13 +51,6 @@ fn descendants(root: u32) -> HashSet<i32> {
     seen
 }
 
-/// Reads `VmRSS:` in `/proc/<pid>/status`.
-fn resident_bytes(status: &str) -> Option<u64> {
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
-    let kib: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
-    Some(kib * 1024)
-}
-
 #[cfg(test)]
 mod tests {
     use std::io::Read;
@@ -66,12 +58,6 @@ mod tests {
 
     use super::*;
     use testkit::polling::{check, until};
-
-    #[test]
-    fn resident_memory_is_in_kib_and_zombies_have_none() {
-        assert_eq!(resident_bytes("Name:\tsh\nVmRSS:\t    1234 kB\n"), Some(1_263_616));
-        assert_eq!(resident_bytes("Name:\tsh\nState:\tZ (zombie)\n"), None);
-    }
 
     #[test]
     fn a_tree_is_counted_without_its_root() {

@@ -15,8 +15,9 @@ use crate::domain::pause::{Pause, Scope};
 use crate::domain::transition::Principal;
 use crate::environment::{directory, moving, state_dir_beside};
 use crate::error::Error;
+use crate::process::LockTable;
+use crate::process::os;
 use crate::process::slot::{ENVIRONMENTS, Slot, state_dir_of};
-use crate::process::{LockTable, disk};
 use crate::store::ops::{StorePause, store_id, worktrees_of};
 use crate::store::relocation::{MoveTree, ReplaceSnapshots, snapshots_outside};
 use crate::store::{Mode, Store, StoreUrl};
@@ -100,7 +101,7 @@ fn snapshots(store: &mut Store, state_dir: &Path, is_of_worker: bool) -> Result<
     }
     let count = paths.len();
     if count > 0 {
-        disk::sync_file_system(&own).map_err(unwritable(state_dir))?;
+        os::sync_file_system(&own).map_err(unwritable(state_dir))?;
         store.write(&ReplaceSnapshots { paths, search: None })?;
         info!(count, "found the environment snapshots of a queue that has moved");
     }

@@ -8,6 +8,8 @@ use std::os::fd::OwnedFd;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
+use rustix::fs::OFlags;
+
 use crate::agents::Summary;
 use crate::guardian::process::output::{pipe, read_pipe};
 
@@ -29,7 +31,7 @@ impl OutputFile {
         let open = || {
             path.parent().map(fs::create_dir_all).transpose()?;
             // A pipe without a reader must not block, and a terminal must not become the controlling one.
-            let flags = libc::O_NONBLOCK | libc::O_NOCTTY;
+            let flags = (OFlags::NONBLOCK | OFlags::NOCTTY).bits().cast_signed();
             let file = File::options().append(true).create(true).custom_flags(flags).open(path)?;
             match file.metadata()?.is_file() {
                 true => Ok(file),

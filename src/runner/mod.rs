@@ -35,7 +35,7 @@ use crate::domain::run::Attempt;
 use crate::domain::workflow::{self, BegunStep};
 use crate::guardian::{Findings, TASK_DIR, TaskDir};
 use crate::isolation::Bubblewrap;
-use crate::process::{End, SpawnError, TaskCommand, sys};
+use crate::process::{End, SpawnError, TaskCommand, os};
 use crate::store::ops::{StepRecord, StoreSteps, list_steps};
 use crate::store::{Store, StoreError};
 use crate::worktree::{Project, Role, Tree};
@@ -43,12 +43,14 @@ use copies::OutputFile;
 use process::{Limits, RunnerProcess, StepEnd, StepResult};
 use script::{Script, ScriptStep};
 
+use rustix::process::Signal;
+
 /// The first and the longest pause before a store that does not answer is tried again.
 const STORE_PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(2));
 /// The pause after the machine lacked the resources to start a step.
 const RESOURCES_PAUSE: Duration = Duration::from_secs(1);
 /// The end of a runner that was stopped between two steps.
-const STOPPED: End = End::Signalled { signal: libc::SIGTERM, core_dumped: false };
+const STOPPED: End = End::Signalled { signal: Signal::TERM.as_raw(), core_dumped: false };
 /// The end of a runner that cannot continue.
 const FAILED: End = End::Exited(1);
 
@@ -72,7 +74,7 @@ pub(crate) fn run() -> ! {
     drop(bytes);
     // Steps do not inherit these variables.
     for (name, value) in &script.variables {
-        sys::set_variable(name, value);
+        os::set_variable(name, value);
     }
     match script.output_file.as_deref().map(OutputFile::open).transpose() {
         Ok(file) => process.output_file = file,

@@ -11,9 +11,7 @@ use std::time::{Duration, Instant};
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::fs::{OFlags, fcntl_setfl};
 use rustix::io::{Errno, fcntl_dupfd_cloexec, read};
-use rustix::process::{
-    Resource, Rlimit, Signal, getpid, getppid, kill_process, set_child_subreaper, setrlimit,
-};
+use rustix::process::{Resource, Rlimit, Signal, getpid, getppid, kill_process, setrlimit};
 use rustix::time::Timespec;
 
 use super::copies::{OutputCopy, OutputFile};
@@ -23,12 +21,12 @@ use crate::guardian::process::task::Plan;
 use crate::guardian::process::tree::Tree;
 use crate::guardian::protocol::extension::{self, Extension};
 use crate::guardian::protocol::spec::{Encoder, Terms};
-use crate::process::shutdown::{next_sender, result_delay};
+use crate::process::os;
+use crate::process::shutdown::result_delay;
 use crate::process::spawn::Prepared;
 use crate::process::spawn_error::SpawnFault;
 use crate::process::start_step::StartStep;
 use crate::process::stdin::input;
-use crate::process::sys;
 use crate::process::temp_file::OwnedFile;
 use crate::process::{End, SpawnError, TaskCommand};
 
@@ -109,14 +107,14 @@ impl RunnerProcess {
     /// # Errors
     /// When a system call fails.
     pub(crate) fn enter() -> io::Result<(RunnerProcess, Vec<u8>)> {
-        sys::hold_back_signals();
-        set_child_subreaper(Some(getpid()))?;
+        os::hold_back_signals();
+        os::adopt_orphans()?;
         let mut script = Vec::new();
         File::from(fcntl_dupfd_cloexec(rustix::stdio::stdin(), 3)?).read_to_end(&mut script)?;
-        sys::become_standard(input(None)?.as_raw_fd(), 0)?;
+        os::become_standard(input(None)?.as_raw_fd(), 0)?;
         let process = RunnerProcess {
-            stop_signals: sys::end_signals()?,
-            child_signals: sys::child_signals()?,
+            stop_signals: os::end_signals()?,
+            child_signals: os::child_signals()?,
             is_stopped: false,
             signalled_at: None,
             is_stopped_by_parent: false,
@@ -271,7 +269,7 @@ impl RunnerProcess {
         if child_signals {
             while read(&self.child_signals, &mut *self.buffer).is_ok_and(|length| length > 0) {}
         }
-        while stop_signals && let Some(sender) = next_sender(&self.stop_signals) {
+        while stop_signals && let Some(sender) = os::next_sender(&self.stop_signals) {
             self.is_stopped = true;
             if getppid().is_some_and(|parent| parent.as_raw_nonzero().get() == sender) {
                 self.is_stopped_by_parent = true;
@@ -284,18 +282,18 @@ impl RunnerProcess {
     /// Ends the runner with the exit code or the signal of a step, as if the step were the task itself.
     pub(crate) fn leave_as(self, end: End) -> ! {
         match end {
-            End::Exited(code) => sys::exit(code),
+            End::Exited(code) => os::exit(code),
             End::Signalled { signal, .. } => {
                 // Only the step may write a core file.
                 let none = Rlimit { current: Some(0), maximum: Some(0) };
                 let _ = setrlimit(Resource::Core, none);
-                sys::let_signals_through();
+                os::let_signals_through();
                 if let Some(signal) = Signal::from_named_raw(signal) {
                     let _ = kill_process(getpid(), signal);
                 }
-                sys::exit(128 + (signal & 127))
+                os::exit(128 + (signal & 127))
             }
-            End::Unkillable | End::Lost => sys::exit(1),
+            End::Unkillable | End::Lost => os::exit(1),
         }
     }
 }
@@ -327,7 +325,8 @@ fn start(
         copies.push(OutputCopy::insert(&mut stderr, 0).map_err(&outputs)?);
     }
     let standard = [OwnedFd::from(stdin), stdout, stderr];
-    let children = Tree::open_children().map_err(|errno| setup("watching it")(errno.into()))?;
+    let children =
+        os::procfs::open_children().map_err(|errno| setup("watching it")(errno.into()))?;
 
     let mut encoder = Encoder::new(&Terms { limits: limits.resources, ..Terms::default() });
     encoder.command(None, prepared);

@@ -23,6 +23,7 @@ use crate::launch::command::program_for;
 use crate::launch::merge_check::MergeCheck;
 use crate::launch::paths::PathCheck;
 use crate::launch::{Invocation, LaunchSettings, TaskStart, failure};
+use crate::process::os::procfs::OWN_PROGRAM;
 use crate::process::{TaskCommand, TaskIdentity, connection_variables};
 use crate::store::StoreUrl;
 use crate::store::ops::StepRecord;
@@ -212,8 +213,8 @@ pub(crate) fn runner_command(
         invocation_id: String::new(),
     };
     let mut command = TaskCommand::new(["leasehold", VERB], identity);
-    // The program of the running guardian or worker, even if another version was installed since.
-    command.executable = Some("/proc/self/exe".into());
+    // The guardian or worker resolves this path, so the runner has its version.
+    command.executable = Some(OWN_PROGRAM.into());
     command.inherit.clone_from(&launch.inherit);
     command.stdin = Some(script.to_bytes(start.stdin.as_deref())?);
     Ok(command)

@@ -11,7 +11,6 @@ use actix_web::http::header;
 use actix_web::{HttpMessage, HttpRequest};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use rustix::rand::{GetRandomFlags, getrandom};
 use subtle::ConstantTimeEq;
 
 pub(crate) use browser::{Browser, HasPassword};
@@ -158,10 +157,7 @@ fn known<'a>(tokens: &'a [Token], secret: &str) -> Option<&'a Token> {
 
 pub(super) fn random() -> io::Result<String> {
     let mut bytes = [0; 24];
-    let mut filled = 0;
-    while filled < bytes.len() {
-        filled += getrandom(&mut bytes[filled..], GetRandomFlags::empty())?;
-    }
+    getrandom::fill(&mut bytes).map_err(io::Error::other)?;
     Ok(URL_SAFE_NO_PAD.encode(bytes))
 }
 

@@ -105,6 +105,9 @@ pub enum StoreError {
          execute a new program"
     )]
     Forked,
+    /// This build is only a client, as on macOS.
+    #[error("a store can only be opened on Linux: use a Linux machine or virtual machine")]
+    NeedsLinux,
     /// The operation panicked, which is a bug of this program.
     #[error(
         "{store}: a bug in leasehold caused a failure to {doing}; nothing was written; please report the bug"
@@ -196,6 +199,7 @@ impl StoreError {
             StoreError::NotDurable { .. } => "store_not_durable",
             StoreError::TwoLibraries { .. } => "store_two_libraries",
             StoreError::Forked => "store_forked",
+            StoreError::NeedsLinux => "store_needs_linux",
             StoreError::Panicked { .. } => "store_panicked",
             StoreError::Interrupted => "interrupted",
             StoreError::Overloaded => "overloaded",

@@ -161,12 +161,49 @@ pub(crate) const READ_WRITE: &str = "read-write";
 /// Adds the [`TIMEOUTS`], the [`ENCODING`] and `more` before the parameters of the URL. To libpq, the last value of a parameter counts.
 #[cfg(feature = "postgres")]
 pub(crate) fn with_defaults(url: &str, more: &str) -> String {
-    match parameters(url) {
+    let more = format!("{more}{}", default_user(url).unwrap_or_default());
+    let whole = match parameters(url) {
         Some(given) => {
             format!("{}{TIMEOUTS}&{ENCODING}{more}&{given}", &url[..url.len() - given.len()])
         }
         None => format!("{url}?{TIMEOUTS}&{ENCODING}{more}"),
+    };
+    match system_roots(url) {
+        Some(roots) => format!("{}{roots}", whole.trim_end_matches('&')),
+        None => whole,
     }
+}
+
+/// The parameter with this user's name, if nothing names a user and libpq would fail to find it, as with LDAP in a static program.
+#[cfg(feature = "postgres")]
+fn default_user(url: &str) -> Option<String> {
+    let authority = url.split_once("://")?.1.split('/').next()?;
+    let is_named = authority.contains('@') && !authority.starts_with([':', '@'])
+        || chosen(url, "user", "PGUSER").or_else(|| chosen(url, "service", "PGSERVICE")).is_some();
+    let name = (!is_named).then(crate::process::os::users::name_unknown_to_libpq)??;
+    Some(format!("&user={}", encoded(name.as_bytes())))
+}
+
+/// The parameters that replace `sslrootcert=system`. The built-in OpenSSL does not know where this distribution keeps its roots.
+#[cfg(feature = "postgres")]
+fn system_roots(url: &str) -> Option<String> {
+    let is_asked = cfg!(feature = "postgres-tls")
+        && chosen(url, "sslrootcert", "PGSSLROOTCERT")? == "system"
+        // libpq refuses any other mode with these roots.
+        && chosen(url, "sslmode", "PGSSLMODE").is_none_or(|mode| mode == "verify-full");
+    let has_own = || {
+        ["SSL_CERT_FILE", "SSL_CERT_DIR"].iter().any(|name| std::env::var_os(name).is_some())
+            || ["cert.pem", "certs"]
+                .iter()
+                .any(|name| Path::new("/usr/local/ssl").join(name).exists())
+    };
+    let file = (is_asked && !has_own()).then(openssl_probe::probe)?.cert_file?;
+    Some(format!("&sslmode=verify-full&sslrootcert={}", encoded(file.as_os_str().as_bytes())))
+}
+
+#[cfg(feature = "postgres")]
+fn encoded(value: &[u8]) -> impl std::fmt::Display {
+    percent_encoding::percent_encode(value, percent_encoding::NON_ALPHANUMERIC)
 }
 
 /// The parameter for [`with_defaults`] that selects a server. Empty if the user has chosen, since a parameter would override
@@ -179,9 +216,14 @@ pub(crate) fn default_target(url: &str, target: &str) -> String {
 /// The [`TARGET`] that the user has set, in the URL or in libpq's environment variable.
 #[cfg(feature = "postgres")]
 pub(crate) fn chosen_target(url: &str) -> Option<String> {
+    chosen(url, TARGET, "PGTARGETSESSIONATTRS")
+}
+
+#[cfg(feature = "postgres")]
+fn chosen(url: &str, parameter: &str, variable: &str) -> Option<String> {
     let mut pairs = parameters(url).unwrap_or_default().rsplit('&');
-    let given = pairs.find_map(|pair| pair.strip_prefix(TARGET)?.strip_prefix('='));
-    given.map(str::to_owned).or_else(|| std::env::var("PGTARGETSESSIONATTRS").ok())
+    let given = pairs.find_map(|pair| pair.strip_prefix(parameter)?.strip_prefix('='));
+    given.map(str::to_owned).or_else(|| std::env::var(variable).ok())
 }
 
 /// The text after the question mark.

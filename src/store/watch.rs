@@ -4,19 +4,18 @@
 #[cfg(feature = "postgres")]
 mod postgres;
 
-use std::io::{self, ErrorKind};
-use std::mem::MaybeUninit;
+use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::path::Path;
 use std::thread;
 use std::time::Duration;
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::fs::inotify;
 use rustix::io::Errno;
 use tracing::debug;
 
 use super::url::StoreUrl;
+use crate::process::os;
 
 /// The pause before another try to watch.
 const TRY_AGAIN: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
@@ -46,7 +45,7 @@ impl Watch {
     /// # Errors
     /// The system cannot start a thread or open a pipe.
     pub fn start(url: &StoreUrl, look: impl Fn(Change) + Send + 'static) -> io::Result<Watch> {
-        let (closed, _open) = rustix::pipe::pipe_with(rustix::pipe::PipeFlags::CLOEXEC)?;
+        let (closed, _open) = os::pipe(true)?;
         let url = url.clone();
         thread::Builder::new().name("leasehold-watch".into()).spawn(move || {
             while let Err(error) = watch(&url, closed.as_fd(), &look) {
@@ -96,32 +95,19 @@ fn watch(url: &StoreUrl, closed: BorrowedFd<'_>, look: &impl Fn(Change)) -> io::
             }
         }
         #[cfg(not(feature = "postgres"))]
-        StoreUrl::Postgres(_) => Err(ErrorKind::Unsupported.into()),
+        StoreUrl::Postgres(_) => Err(io::ErrorKind::Unsupported.into()),
     }
 }
 
 fn watch_sqlite(path: &Path, closed: BorrowedFd<'_>, look: &impl Fn(Change)) -> io::Result<()> {
     let mut log = path.as_os_str().to_owned();
     log.push("-wal");
-    let events = inotify::init(inotify::CreateFlags::NONBLOCK | inotify::CreateFlags::CLOEXEC)?;
-    let flags = inotify::WatchFlags::MODIFY | inotify::WatchFlags::DELETE_SELF;
-    inotify::add_watch(&events, &log, flags)?;
-    let mut buffer = [MaybeUninit::uninit(); 1024];
+    let events = os::write_events(log.as_ref())?;
     loop {
         if ended(closed, Some(events.as_fd()), None)? {
             return Ok(());
         }
-        let mut reader = inotify::Reader::new(events.as_fd(), &mut buffer);
-        loop {
-            match reader.next() {
-                Ok(event) if event.events().contains(inotify::ReadFlags::IGNORED) => {
-                    return Err(ErrorKind::NotFound.into());
-                }
-                Ok(_) => {}
-                Err(Errno::WOULDBLOCK) => break,
-                Err(error) => return Err(error.into()),
-            }
-        }
+        os::take_write_events(&events)?;
         for pause in PAUSES {
             thread::sleep(Duration::from_micros(pause));
             look(Change::Possible);

@@ -12,6 +12,8 @@ use super::tree::Tree;
 use crate::domain::worktree::{BranchPlace, Worktree};
 
 const PREFIX: &str = "leasehold";
+/// A file in a git directory. It says that the branches are copied to a disk that ignores case.
+pub const CASE_MARK: &str = "leasehold-ignores-case";
 /// A list must not wait for a dead mount.
 const LOCATE_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -68,6 +70,9 @@ impl Tree {
     /// Creates a branch at `commit` under the first free name.
     fn create_branch(&mut self, commit: &str) -> Result<()> {
         let git = self.repository_git();
+        // Here git sees no conflict between `fix` and `Fix`, so tasks that start together take turns.
+        let case_mark = fs::File::open(self.record.common_dir.join(CASE_MARK)).ok();
+        let _ = case_mark.as_ref().map(fs::File::lock);
         let mut taken = branches(&git)?;
         // git cannot have both the branch `leasehold` and branches below it.
         let separator = if taken.contains_key(PREFIX) { '-' } else { '/' };
@@ -82,6 +87,11 @@ impl Tree {
                 Some((tip, false)) if tip == commit && self.owns(&name)? => break name,
                 Some(_) => continue,
                 None if taken.keys().any(|other| other.starts_with(&folder)) => continue,
+                None if case_mark.is_some()
+                    && taken.keys().any(|other| clash_by_case(&name, other)) =>
+                {
+                    continue;
+                }
                 None => {}
             }
             let create =
@@ -135,6 +145,12 @@ impl Tree {
     }
 }
 
+/// Whether two references would share a file or a directory that they spell differently, on a disk that ignores case.
+pub fn clash_by_case(one: &str, other: &str) -> bool {
+    let first_difference = one.split('/').zip(other.split('/')).find(|(a, b)| a != b);
+    first_difference.is_some_and(|(a, b)| a.to_lowercase() == b.to_lowercase())
+}
+
 /// Notes which of these committed branches are gone. The commit replaces a name that other work has got since.
 pub(crate) fn locate_branches<'a>(trees: impl Iterator<Item = &'a mut Worktree>) {
     let mut known = HashMap::new();
@@ -176,4 +192,23 @@ fn branches(git: &Git) -> Result<HashMap<String, (String, bool)>> {
         Some((parts.next()?.to_owned(), (parts.next()?.to_owned(), parts.next() == Some("used"))))
     };
     Ok(listed.lines().filter_map(branch).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::clash_by_case;
+
+    #[test]
+    fn names_clash_if_they_first_differ_only_in_case() {
+        for (one, other, clashes) in [
+            ("a/fix", "a/Fix", true),
+            ("a/été", "a/Été", true),
+            ("a/Topic/one", "a/topic/two", true),
+            ("a/fix", "a/fix", false),
+            ("a/fix", "a/Fix-2", false),
+            ("a/fix", "b/Fix", false),
+        ] {
+            assert_eq!(clash_by_case(one, other), clashes, "{one} {other}");
+        }
+    }
 }

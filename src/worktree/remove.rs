@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use super::tree::{ENVIRONMENT, Kept, Stage, Tree};
 use super::{Result, WorktreeError};
-use crate::process::disk::{found, sync_file_system};
+use crate::process::disk::found;
 use crate::process::file_users::user_of_directory;
+use crate::process::os::sync_file_system;
 
 /// A guardian exits a moment after it has reported the end of its task.
 const USER_CHECKS: u32 = 20;

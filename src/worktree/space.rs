@@ -5,7 +5,8 @@ use std::os::unix::fs::MetadataExt;
 use super::remove::walk;
 use super::tree::{Stage, Tree};
 use super::{Result, WorktreeError};
-use crate::process::disk::{free_bytes, is_tmpfs};
+use crate::process::disk::free_bytes;
+use crate::process::os::is_in_memory;
 use crate::process::reserve::is_disk_full;
 
 /// The exit code of a runner whose new tree did not fit. It may be unable to write that to the record.
@@ -36,7 +37,7 @@ impl Tree {
     pub(super) fn check_space_left(&self) -> Result<()> {
         // git checks out runs of zeros as holes, which tmpfs allocates as soon as git maps the file.
         let mut holes = 0;
-        if is_tmpfs(&self.path) {
+        if is_in_memory(&self.path) {
             walk(&self.path, &mut |_, file| {
                 holes += file.len().saturating_sub(file.blocks() * 512)
             });

@@ -16,6 +16,15 @@ use spec::{Decoder, Encoder};
 pub(crate) mod process {
     pub use leasehold::process::End;
 
+    pub mod os {
+        use rustix::io::Errno;
+
+        /// The checks send no message.
+        pub fn send(_: impl std::os::fd::AsFd, _: &[u8], _: bool) -> Result<usize, Errno> {
+            Err(Errno::NOSYS)
+        }
+    }
+
     pub mod spawn {
         use std::ffi::OsString;
 

@@ -14,8 +14,8 @@ use crate::domain::status::Status;
 use crate::environment::cleanup;
 use crate::guardian::{AttemptDir, TaskDir};
 use crate::off_thread::off_thread;
+use crate::process::os::give_memory_back;
 use crate::process::slot::Slot;
-use crate::process::sys::give_memory_back;
 use crate::store::Lane;
 use crate::store::ops::{
     ForgetOrphans, LastUser, directory_user, find_task, has_invocations, latest_retry,

@@ -1,9 +1,10 @@
 //! Warns about a command after `leasehold add` that has picked up words meant for leasehold, or for another tool.
 
-use std::os::unix::fs::{FileTypeExt, PermissionsExt};
+use std::os::unix::fs::PermissionsExt;
 
 use leasehold::domain::habits::{pasted_character, pasted_in_word};
 use leasehold::domain::notation::excerpt;
+use rustix::fs::{FileType, fstat};
 
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure;
@@ -90,7 +91,8 @@ pub(crate) fn warn_of_input() {
 
 /// Whether standard input is a file or a pipe.
 pub(crate) fn has_input() -> bool {
-    std::fs::metadata("/dev/stdin").is_ok_and(|it| it.is_file() || it.file_type().is_fifo())
+    let kind = fstat(rustix::stdio::stdin()).map(|input| FileType::from_raw_mode(input.st_mode));
+    matches!(kind, Ok(FileType::RegularFile | FileType::Fifo))
 }
 
 pub(crate) const PROMPT: &str = "the command begins with the prompt of a shell: remove the $";

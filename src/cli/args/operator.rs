@@ -2,6 +2,7 @@
 
 use leasehold::domain::submitter::user_on_host;
 use leasehold::domain::transition::Principal;
+use leasehold::internal::os::user_name;
 use leasehold::process::machine_lock::LockDir;
 use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, Error, Queue, host_name};
@@ -17,9 +18,8 @@ pub(crate) fn identity() -> String {
     let text = |name| Some(variable(name)?.to_string_lossy().into_owned());
     text("LEASEHOLD_SUBMITTER").unwrap_or_else(|| {
         // Services, cron jobs and containers often have neither variable.
-        let account = || Some(uzers::get_current_username()?.to_string_lossy().into_owned());
-        let user = ["USER", "LOGNAME"].into_iter().find_map(text).or_else(account);
-        let user = user.unwrap_or_else(|| format!("uid{}", uzers::get_current_uid()));
+        let user = ["USER", "LOGNAME"].into_iter().find_map(text).or_else(user_name);
+        let user = user.unwrap_or_else(|| format!("uid{}", rustix::process::getuid().as_raw()));
         user_on_host(&user, &host_name())
     })
 }

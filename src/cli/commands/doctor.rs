@@ -1,5 +1,6 @@
 //! `leasehold doctor`: checks, each with what to do.
 
+mod client;
 mod compat;
 mod finding;
 mod machine;
@@ -14,7 +15,7 @@ use leasehold::store::StoreUrl;
 use rustix::process::Pid;
 
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, text};
 use crate::cli::unattended;
 use crate::view::harmless::harmless;
@@ -59,6 +60,22 @@ impl Doctor {
         }
         let is_bad = findings.iter().any(|finding| finding.state == PROBLEM);
         Ok(if is_bad { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+    }
+
+    /// Checks this machine as a client, and returns whether it has no problem. The checks of the box, if there is one, follow.
+    pub(crate) fn check_client(&self, host: Option<&str>) -> Result<bool, Failure> {
+        let findings = client::findings(host);
+        match (self.json, host) {
+            (false, _) => out::print(&findings.iter().map(line).collect::<String>())?,
+            (true, None) => out::print(&text::json_array(&findings)?)?,
+            // Standard output has the array of the box.
+            (true, Some(_)) => {
+                for Finding { what, todo, .. } in &findings {
+                    todo.iter().for_each(|todo| failure::warn(&format!("{what}; {todo}")));
+                }
+            }
+        }
+        Ok(findings.iter().all(|finding| finding.state != PROBLEM))
     }
 
     async fn findings(&self, store: &StoreOption, command: &Command) -> Vec<Finding> {

@@ -61,9 +61,12 @@ pub(crate) struct Init {
     /// Approve an existing file without asking
     #[arg(long)]
     trust: bool,
-    /// With --remote, install this program and the packages of your virtual environment on the host without asking
+    /// With --remote, install leasehold and the packages of your virtual environment on the host without asking
     #[arg(long)]
     install: bool,
+    /// With --remote, take the host's program from the release in this directory or at this URL
+    #[arg(long, value_name = "DIR|URL", value_parser = NonEmptyStringValueParser::new())]
+    release: Option<String>,
     #[command(flatten)]
     state: StateOption,
 }
@@ -75,10 +78,10 @@ impl Init {
         target: &Target,
         store: &StoreOption,
     ) -> Result<bool, Failure> {
-        let is_new_host = store.remote.is_some() || self.install;
+        let is_new_host = store.remote.is_some() || self.install || self.release.is_some();
         let repository = target.repository.as_ref().ok_or_else(no_repository)?;
         if is_new_host {
-            laptop::adopt(&target.host, repository, self.install)?;
+            laptop::adopt(&target.host, repository, self.install, self.release.as_deref())?;
         }
         let Some(existing) = ProjectFile::find(".".as_ref())? else { return Ok(true) };
         self.approve(&existing, &StateOption::default().directory()?).map(|()| is_new_host)
@@ -91,10 +94,10 @@ impl Init {
             on_box::prepare(this, store, &self.state)?;
         } else if self.install {
             return Err(Failure::WrongWord("--install needs --remote HOST".into()));
-        } else if store.local
-            && let Some(host) = Repository::forget_here()?
-        {
-            out::print(&format!("commands in this repository no longer go to {host}\n"))?;
+        } else if self.release.is_some() {
+            return Err(Failure::WrongWord("--release needs --remote HOST".into()));
+        } else if store.local {
+            forget_host()?;
         }
         match ProjectFile::find(".".as_ref())? {
             Some(_) if forwarded().is_some() && self.no_try => return Ok(()),
@@ -200,6 +203,12 @@ impl Init {
         existing.approve(state_dir)?;
         out::print("approved\n")
     }
+}
+
+/// Stops sending this repository's commands to a box. Returns whether it had one.
+pub(crate) fn forget_host() -> Result<bool, Failure> {
+    let Some(host) = Repository::forget_here()? else { return Ok(false) };
+    out::print(&format!("commands in this repository no longer go to {host}\n")).map(|()| true)
 }
 
 fn no_repository() -> Failure {

@@ -3,6 +3,8 @@
 use std::sync::mpsc;
 use std::time::Duration;
 
+use leasehold::internal::os::IS_CLIENT;
+
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::{agent_kinds, limits};
 use crate::cli::config;
@@ -38,6 +40,7 @@ pub(super) fn of(noun: Noun, start: &str, at: &Position<'_>) -> Vec<String> {
 async fn read(noun: Noun, start: &str, store: &StoreOption) -> Result<Vec<String>, Failure> {
     config::load(store.config())?;
     Ok(match noun {
+        Noun::Task | Noun::TaskOrBatch | Noun::Schedule | Noun::Limit if IS_CLIENT => Vec::new(),
         Noun::Task => store.read()?.names_beginning_with(start, false).await?,
         Noun::TaskOrBatch => store.read()?.names_beginning_with(start, true).await?,
         Noun::Schedule => store.read()?.schedules().await?.into_iter().map(|it| it.name).collect(),

@@ -5,6 +5,7 @@ use std::path::Path;
 use leasehold::domain::batch::{parse_values, values_warning};
 use leasehold::domain::decode;
 use leasehold::domain::notation::excerpt;
+use leasehold::internal::os::STDIN_PATHS;
 use leasehold::types::Parameters;
 
 use super::rows::{self, LINE};
@@ -69,7 +70,7 @@ pub(crate) enum Source<'a> {
 
 /// Whether a file name stands for standard input.
 pub(crate) fn is_stdin(file: &str) -> bool {
-    matches!(file, "-" | "/dev/stdin" | "/dev/fd/0" | "/proc/self/fd/0")
+    file == "-" || STDIN_PATHS.contains(&file)
 }
 
 /// How messages name a file.

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::io;
-use std::os::linux::net::SocketAddrExt;
-use std::os::unix::net::{SocketAddr, UnixStream};
+use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use leasehold::internal::SHELL_NAME;
+use leasehold::internal::os::address_without_file;
 use rustix::process::{getppid, ioctl_tiocsctty, setsid};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -75,7 +75,7 @@ impl Forwarded {
 
     /// Sends a request, and returns the stream on which the laptop answers.
     pub(crate) fn begin(&self, ask: Ask) -> io::Result<UnixStream> {
-        let mut stream = UnixStream::connect_addr(&SocketAddr::from_abstract_name(&self.socket)?)?;
+        let mut stream = UnixStream::connect_addr(&address_without_file(&self.socket)?)?;
         stream.send(&Hello::Ask(ask)).map(|()| stream)
     }
 

@@ -1,6 +1,7 @@
 //! Standard output, which gets only results.
 
 use std::io::{self, ErrorKind, IsTerminal};
+use std::os::fd::BorrowedFd;
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::Errno;
@@ -31,7 +32,12 @@ pub(crate) fn is_terminal() -> bool {
 
 /// Whether the reader has exited. A follower with nothing to write would never find out otherwise.
 pub(crate) fn is_closed() -> bool {
-    let mut polled = [PollFd::from_borrowed_fd(stdout(), PollFlags::empty())];
+    has_no_reader(stdout())
+}
+
+pub(crate) fn has_no_reader(output: BorrowedFd<'_>) -> bool {
+    // macOS reports nothing unless some event is asked for.
+    let mut polled = [PollFd::from_borrowed_fd(output, PollFlags::OUT)];
     poll(&mut polled, Some(&Timespec::default())).is_ok()
         && polled[0].revents().intersects(PollFlags::ERR | PollFlags::HUP)
 }

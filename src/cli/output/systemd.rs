@@ -1,10 +1,11 @@
 //! Reports to systemd over its notification socket, as `sd_notify` does.
 
 use std::env;
-use std::os::linux::net::SocketAddrExt;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::time::Duration;
+
+use leasehold::internal::os::address_without_file;
 
 /// Whether systemd has started this worker.
 pub(crate) fn is_service() -> bool {
@@ -15,7 +16,7 @@ pub(crate) fn is_service() -> bool {
 pub(crate) fn notify(state: &str) {
     let Some(name) = env::var_os("NOTIFY_SOCKET") else { return };
     let address = match name.as_bytes() {
-        [b'@', name @ ..] => SocketAddr::from_abstract_name(name),
+        [b'@', name @ ..] => address_without_file(name),
         _ => SocketAddr::from_pathname(&name),
     };
     let told = address

@@ -8,6 +8,7 @@ use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
+use leasehold::internal::os::sync_file;
 use serde::{Deserialize, Serialize};
 
 use crate::cli::input::paths::home;
@@ -36,7 +37,7 @@ struct Record {
 }
 
 /// The laptop's directory for everything about boxes.
-pub(super) fn directory() -> io::Result<PathBuf> {
+pub(crate) fn directory() -> io::Result<PathBuf> {
     let state = home("XDG_STATE_HOME", ".local/state");
     let state = state.ok_or_else(|| io::Error::other("HOME names no directory: set HOME"))?;
     Ok(state.join("leasehold/remote"))
@@ -73,7 +74,7 @@ pub(super) fn save(path: &Path, value: &impl Serialize) -> io::Result<()> {
     create_private(path.parent().unwrap_or(path))?;
     let new = path.with_extension(format!("new-{}", std::process::id()));
     fs::write(&new, serde_json::to_vec(value)?)?;
-    rustix::fs::fsync(fs::File::open(&new)?)?;
+    sync_file(&fs::File::open(&new)?)?;
     fs::rename(new, path)
 }
 

@@ -13,6 +13,7 @@ pub(crate) mod relay;
 mod venv;
 
 use clap::ArgMatches;
+use leasehold::internal::os::IS_CLIENT;
 
 use super::args::store::{StoreOption, VARIABLE};
 use super::config;
@@ -39,20 +40,40 @@ pub(crate) fn target(store: &StoreOption, matches: &ArgMatches) -> Result<Option
         }
         return Ok(Some(Target { host: host.clone(), repository: Repository::here()? }));
     }
-    let has_own_store = store.given().is_some()
-        || config::is_in_environment(VARIABLE)
-        || config::named_file(store.config())?.is_some() && config::is_in_file(&["store"]);
-    if has_own_store || std::env::var_os("LEASEHOLD_TASK_ID").is_some() || !clones::has_any() {
+    if names_store(store)? || std::env::var_os("LEASEHOLD_TASK_ID").is_some() || !clones::has_any()
+    {
         return Ok(None);
     }
     let Some(repository) = Repository::here()? else { return Ok(None) };
     let Some(host) = repository.remembered_host()? else { return Ok(None) };
     let call = Call(matches);
     if store.local || call.needs_named_host() {
-        if call.shows_queue() {
+        if call.shows_queue() && !IS_CLIENT {
             failure::say(&format!("queue on this machine, not on {host}"));
         }
         return Ok(None);
     }
     Ok(Some(Target { host, repository: Some(repository) }))
+}
+
+fn names_store(store: &StoreOption) -> Result<bool, Failure> {
+    Ok(store.given().is_some()
+        || config::is_in_environment(VARIABLE)
+        || config::named_file(store.config())?.is_some() && config::is_in_file(&["store"]))
+}
+
+/// Why a client cannot run a command by itself, with the way out.
+pub(crate) fn needs_box(store: &StoreOption) -> Result<Failure, Failure> {
+    let host = Repository::here()?.map(|it| it.remembered_host()).transpose()?.flatten();
+    let advice = match host {
+        Some(host) if names_store(store)? => {
+            format!("to use the queue on {host}, name no store with --store, --config or {VARIABLE}")
+        }
+        Some(host) if store.local => format!("leave out --local to use the queue on {host}"),
+        Some(host) => format!("add --remote {host} to run this there"),
+        None => "use a Linux machine or virtual machine that you reach by ssh. Run `leasehold init --remote HOST` in your repository, or add --remote HOST".into(),
+    };
+    Ok(Failure::Refused(format!(
+        "the queue and its worker need Linux, and this program is only their client; {advice}"
+    )))
 }

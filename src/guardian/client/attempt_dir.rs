@@ -9,7 +9,6 @@ use std::time::SystemTime;
 
 use rustix::fs::{AtFlags, Mode, OFlags, fsync, open, openat, unlinkat};
 use rustix::io::Errno;
-use rustix::rand::{GetRandomFlags, getrandom};
 use serde::{Deserialize, Serialize};
 
 use super::exit_record::ExitRecord;
@@ -20,7 +19,7 @@ use crate::guardian::protocol::files::{
 };
 use crate::guardian::protocol::messages::Token;
 use crate::process::compat;
-use crate::process::lock_table::LockTable;
+use crate::process::os::lock_table::LockTable;
 use crate::process::{damage, disk, tag};
 
 /// The directory, below a slot, of attempts whose end is stored.
@@ -456,7 +455,6 @@ pub(crate) fn descriptor(path: &Path) -> io::Result<OwnedFd> {
 
 fn random<const N: usize>() -> io::Result<[u8; N]> {
     let mut bytes = [0; N];
-    // The kernel never splits requests of up to 256 bytes.
-    getrandom(&mut bytes, GetRandomFlags::empty())?;
+    getrandom::fill(&mut bytes).map_err(io::Error::other)?;
     Ok(bytes)
 }

@@ -11,10 +11,10 @@ use rustix::net::{Shutdown, shutdown};
 use super::StartError;
 use super::idle::IdleGuardians;
 use crate::guardian::process::fork_server::VERB;
-use crate::guardian::protocol::descriptors::send;
 use crate::guardian::protocol::messages::FORK_BYTE;
 use crate::process::GuardianProgram;
 use crate::process::helper::Child;
+use crate::process::os::send_descriptors;
 
 const READY_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long dropping the server waits for its exit. After that, the process is reaped later.
@@ -74,7 +74,7 @@ impl ForkServer {
     /// Starts a guardian with `conversation` as its standard input.
     pub(crate) fn fork(&self, conversation: UnixStream) -> io::Result<()> {
         // A stopped fork server must not block the worker, so this does not wait.
-        let sent = send(&self.socket, &[FORK_BYTE], &[conversation.as_fd()]);
+        let sent = send_descriptors(&self.socket, &[FORK_BYTE], &[conversation.as_fd()]);
         if sent.is_err() {
             self.is_gone.store(true, Ordering::Relaxed);
         }

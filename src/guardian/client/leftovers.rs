@@ -11,14 +11,16 @@ use std::os::fd::OwnedFd;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use rustix::process::{Pid, PidfdFlags, Signal, getpid, pidfd_open, pidfd_send_signal};
+use rustix::process::{Pid, Signal, getpid};
 
 use super::AttemptDir;
 use crate::guardian::protocol::files::CGROUP;
 use crate::off_thread::off_thread;
 use crate::process::LockTable;
 use crate::process::cgroup::{Version, delegated, is_cgroup, memory_cgroup};
-use crate::process::children::{children_of, has_left, processes, stat_of};
+use crate::process::children::has_left;
+use crate::process::os::procfs::{Environment, cgroups_of, children_of, processes, stat_of};
+use crate::process::os::{hold_process, signal_process};
 use crate::process::tag::Tag;
 
 /// How long a dying guardian may take to release its lock.
@@ -74,10 +76,10 @@ pub(crate) fn kill_guardian(dir: &AttemptDir) -> io::Result<()> {
     let holder = || dir.guardian_pid(&LockTable::read()?);
     let Some(pid) = holder()? else { return Ok(()) };
     let Some(number) = Pid::from_raw(pid.cast_signed()) else { return Ok(()) };
-    let process = pidfd_open(number, PidfdFlags::empty())?;
+    let process = hold_process(number)?;
     // The id may have been reused before the pidfd held the process.
     if holder()? == Some(pid) {
-        pidfd_send_signal(&process, Signal::KILL)?;
+        signal_process(&process, Signal::KILL)?;
     }
     Ok(())
 }
@@ -93,7 +95,7 @@ fn sweep(dir: &AttemptDir) -> Result<Leftovers, LeftoversError> {
     };
     let mut sweep = Sweep {
         tag: Tag::new(dir.process_marks().each_ref().map(|(_, value)| value.as_str())),
-        variables: dir.process_marks().map(|(name, value)| format!("{name}={value}").into_bytes()),
+        variables: dir.process_marks(),
         cgroup: dir.cgroup_name(),
         found: HashMap::new(),
     };
@@ -142,7 +144,7 @@ fn remove_cgroup(dir: &AttemptDir, is_empty: bool) {
 struct Sweep {
     /// Each of these three identifies a process of the attempt.
     tag: Tag,
-    variables: [Vec<u8>; 3],
+    variables: [(&'static str, String); 3],
     cgroup: String,
     /// Processes of the attempt. All of them are stopped.
     found: HashMap<i32, OwnedFd>,
@@ -153,11 +155,12 @@ impl Sweep {
         if Tag::of_process(pid) == Some(self.tag) {
             return true;
         }
-        let environ = std::fs::read(format!("/proc/{pid}/environ")).unwrap_or_default();
-        let cgroups = std::fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default();
+        let environment = Environment::of(pid).unwrap_or_default();
+        let cgroups = cgroups_of(pid);
         let mut variables = self.variables.iter();
         let mut unified = cgroups.lines().filter_map(|line| line.strip_prefix("0::"));
-        variables.all(|variable| environ.split(|byte| *byte == 0).any(|entry| entry == variable))
+        variables
+            .all(|(name, value)| environment.get(name).is_some_and(|own| own == value.as_str()))
             || unified.any(|path| path.split('/').any(|name| name == self.cgroup))
     }
 
@@ -190,11 +193,11 @@ impl Sweep {
         if number == getpid() || number.is_init() || self.found.contains_key(&pid) {
             return false;
         }
-        let Ok(process) = pidfd_open(number, PidfdFlags::empty()) else { return false };
+        let Ok(process) = hold_process(number) else { return false };
         if !belongs(self) || has_left(&process, None) {
             return false;
         }
-        let _ = pidfd_send_signal(&process, Signal::STOP);
+        let _ = signal_process(&process, Signal::STOP);
         self.found.insert(pid, process);
         true
     }
@@ -202,7 +205,7 @@ impl Sweep {
     /// Kills the processes in `found`, and keeps those that survive.
     fn kill(&mut self) {
         for process in self.found.values() {
-            let _ = pidfd_send_signal(process, Signal::KILL);
+            let _ = signal_process(process, Signal::KILL);
         }
         let deadline = Instant::now() + KILL_TIMEOUT;
         self.found.retain(|_, process| !has_left(process, Some(deadline)));

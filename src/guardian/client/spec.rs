@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use super::BootTime;
 use crate::domain::settings::TaskLimits;
-use crate::guardian::protocol::descriptors::MAX_DESCRIPTORS;
 use crate::process::TaskCommand;
+use crate::process::os::MAX_DESCRIPTORS;
 
 /// How many bytes of each output are kept by default.
 pub const DEFAULT_LOG_CAP: u64 = 16 * 1024 * 1024;

@@ -17,13 +17,13 @@ use super::attempt_dir::descriptor;
 use super::fork_server::ForkServer;
 use super::idle::IdleGuardians;
 use super::{AttemptDir, BootTime, Glimpse, Guardian, GuardianSpec, StartError};
-use crate::guardian::protocol::descriptors::send;
 use crate::guardian::protocol::files::TASK_FILE;
 use crate::guardian::protocol::messages::{Message, NO_STDIN, VERSION};
 use crate::guardian::protocol::spec::{Encoder, MAX_SPEC_BYTES, Reuse, Terms};
 use crate::off_thread::off_thread;
 use crate::process::boot_time::nanos;
 use crate::process::leader::reap_stragglers;
+use crate::process::os::send_descriptors;
 use crate::process::spawn::Prepared;
 use crate::process::start_step::StartStep;
 use crate::process::{TempFile, disk};
@@ -208,7 +208,7 @@ fn open_conversation(
         stdin,
         descriptors: descriptors.len() as u64,
     };
-    let sent = send(socket, &message.to_bytes(), &descriptors);
+    let sent = send_descriptors(socket, &message.to_bytes(), &descriptors);
     sent.map(drop).map_err(|errno| StartError::System(errno.into()))
 }
 

@@ -9,7 +9,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use super::task_dir::{TaskDir, VARIABLE, WAITS};
-use crate::process::children::processes;
+use crate::process::os::procfs::{Environment, processes};
 use crate::process::tag::Tag;
 
 /// A wait of the task that this process belongs to. It ends when this is dropped.
@@ -36,11 +36,7 @@ impl WaitFile {
     pub fn on_this_machine() -> HashMap<String, Vec<String>> {
         let directory_of = |pid: i32| {
             Tag::of_process(pid)?;
-            let environment = fs::read(format!("/proc/{pid}/environ")).ok()?;
-            String::from_utf8_lossy(&environment)
-                .split('\0')
-                .find_map(|entry| entry.strip_prefix(VARIABLE)?.strip_prefix('='))
-                .map(PathBuf::from)
+            Environment::of(pid).ok()?.get(VARIABLE).map(PathBuf::from)
         };
         let directories: HashSet<_> =
             processes().into_iter().flatten().filter_map(directory_of).collect();

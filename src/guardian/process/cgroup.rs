@@ -16,7 +16,7 @@ use rustix::process::Pid;
 
 use crate::guardian::protocol::files::CGROUP;
 use crate::process::cgroup::is_cgroup;
-use crate::process::sys;
+use crate::process::os;
 
 /// The cgroup of the task. Dropping this removes the cgroup if it is empty.
 pub(crate) struct Cgroup {
@@ -52,12 +52,12 @@ impl Cgroup {
     /// Forks this process. The new process is in the cgroup, and so is everything that it starts.
     pub(crate) fn fork(&self) -> Result<Option<Pid>, Errno> {
         if let Ok(directory) = self.open()
-            && let Ok(forked) = sys::fork_into(directory.as_fd())
+            && let Ok(forked) = os::fork_into(directory.as_fd())
         {
             return Ok(forked);
         }
         // Linux before 5.7 and some containers refuse that. To enter a cgroup later takes 10 ms on a quiet machine.
-        let forked = sys::fork()?;
+        let forked = os::fork()?;
         if forked.is_none() {
             let _ = fs::write(self.path.join("cgroup.procs"), "0");
         }

@@ -7,7 +7,6 @@ use rustix::event::{PollFd, PollFlags, poll};
 use rustix::fs::{AtFlags, unlinkat};
 use rustix::time::{ClockId, Timespec, clock_gettime};
 
-use super::heritage::Heritage;
 use super::output::create;
 use super::settling::make_logs;
 use super::watch::{Phase, Watch};
@@ -19,9 +18,9 @@ use crate::guardian::protocol::messages::{Message, Summary};
 use crate::process::End;
 use crate::process::boot_time::nanos;
 use crate::process::children::is_descendant;
-use crate::process::shutdown::{next_sender, result_delay};
+use crate::process::os::{Heritage, Used, next_sender};
+use crate::process::shutdown::result_delay;
 use crate::process::stretch::stretched_nanos;
-use crate::process::sys::Used;
 
 const MILLISECOND: u64 = 1_000_000;
 /// How long leftover processes may go on after the task itself has ended.

@@ -1,10 +1,8 @@
 //! Kernel features that guardians need, and what happens without them.
 
-use rustix::process::{PidfdFlags, child_subreaper, getpid, pidfd_open};
-use rustix::time::{TimerfdClockId, TimerfdFlags, timerfd_create};
+use rustix::process::getpid;
 
-use super::tree::Tree;
-use crate::process::sys;
+use crate::process::os;
 
 /// A kernel feature. An old kernel may lack it, or a seccomp filter may forbid it.
 #[derive(Debug)]
@@ -28,42 +26,42 @@ const ALL: [Facility; 6] = [
         is_needed: true,
         without: "the kernel does not provide pidfd_open: no task can be started under a guardian",
         remedy: UPGRADE,
-        is_available: || pidfd_open(getpid(), PidfdFlags::empty()).is_ok(),
+        is_available: || os::hold_process(getpid()).is_ok(),
     },
     Facility {
         name: "children-files",
         is_needed: true,
         without: "the kernel does not list child processes (/proc/<pid>/task/<tid>/children): no task can be started under a guardian",
         remedy: "mount /proc and use a kernel with CONFIG_PROC_CHILDREN, or run the worker with --supervision direct",
-        is_available: || Tree::open_children().is_ok(),
+        is_available: || os::procfs::open_children().is_ok(),
     },
     Facility {
         name: "close-range",
         is_needed: false,
         without: "the kernel does not provide close_range: tasks start more slowly, and inherit open descriptors beyond the first 65536",
         remedy: "use Linux 5.11 or later, or allow the system call in the container's seccomp filter",
-        is_available: sys::has_close_range,
+        is_available: os::has_close_range,
     },
     Facility {
         name: "subreaper",
         is_needed: true,
         without: "the kernel cannot make a guardian the parent of orphaned processes (PR_SET_CHILD_SUBREAPER): no task can be started under a guardian",
         remedy: UPGRADE,
-        is_available: || child_subreaper().is_ok(),
+        is_available: os::can_adopt_orphans,
     },
     Facility {
         name: "signalfd",
         is_needed: true,
         without: "the kernel does not provide signalfd: no task can be started under a guardian",
         remedy: UPGRADE,
-        is_available: || sys::child_signals().is_ok(),
+        is_available: || os::child_signals().is_ok(),
     },
     Facility {
         name: "boot-timer",
         is_needed: true,
         without: "the kernel has no timer that keeps running while the machine sleeps (timerfd on CLOCK_BOOTTIME): no task can be started under a guardian",
         remedy: UPGRADE,
-        is_available: || timerfd_create(TimerfdClockId::Boottime, TimerfdFlags::CLOEXEC).is_ok(),
+        is_available: || os::boot_timer().is_ok(),
     },
 ];
 

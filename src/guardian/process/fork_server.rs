@@ -11,42 +11,41 @@ use rustix::io::write;
 use rustix::process::setsid;
 
 use super::program::run;
-use crate::guardian::protocol::descriptors::receive;
 use crate::guardian::protocol::messages::FORK_BYTE;
-use crate::process::sys;
+use crate::process::os;
 
 /// The argument that turns the program into a fork server.
 pub(crate) const VERB: &str = "__guardian";
 
 /// Runs the fork server until the worker closes the socket on standard input.
 pub(crate) fn serve() -> ! {
-    sys::close_all_others();
-    sys::hold_back_signals();
+    os::close_all_others();
+    os::hold_back_signals();
     // Guardians are not waited for here. The worker hears of their end through their sockets.
-    sys::leave_children_to_the_kernel();
+    os::leave_children_to_the_kernel();
     // A new session keeps signals to the worker's process group away.
     let _ = setsid();
-    let Ok(socket) = sys::leave_standard_input() else { sys::exit(1) };
+    let Ok(socket) = os::leave_standard_input() else { os::exit(1) };
     if write(&socket, &[FORK_BYTE]) != Ok(1) {
-        sys::exit(0);
+        os::exit(0);
     }
     while let Some(conversation) = receive_socket(&socket) {
         // If the fork fails, the worker sees that the socket is closed.
-        let is_new_process = sys::fork() == Ok(None);
+        let is_new_process = os::fork() == Ok(None);
         if is_new_process {
             drop(socket);
-            sys::keep_children();
+            os::keep_children();
             run(&conversation.into());
         }
     }
-    sys::exit(0)
+    os::exit(0)
 }
 
 fn receive_socket(socket: &OwnedFd) -> Option<OwnedFd> {
     let mut sockets = Vec::new();
     // Without a free descriptor the kernel drops the socket, and the worker sees that it is closed.
     while sockets.is_empty() {
-        receive(socket, &mut [0], &mut sockets)?;
+        os::receive_descriptors(socket, &mut [0], &mut sockets)?;
     }
     sockets.pop()
 }

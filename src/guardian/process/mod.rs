@@ -20,7 +20,6 @@ pub(crate) mod cgroup;
 mod ending;
 pub(crate) mod facilities;
 pub(crate) mod fork_server;
-mod heritage;
 mod link;
 mod memory_limit;
 mod oom;

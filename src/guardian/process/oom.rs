@@ -10,10 +10,11 @@ use super::memory_limit::MemoryLimit;
 use super::watch::Watch;
 use crate::domain::out_of_memory::OomKills;
 use crate::process::End;
+use crate::process::os::procfs::MEMORY_EVENTS;
 
 /// The kills on this machine since it has booted.
 pub(super) fn machine_kills(buffer: &mut [u8]) -> Option<u64> {
-    counter(CWD, "/proc/vmstat", buffer)
+    counter(CWD, MEMORY_EVENTS, buffer)
 }
 
 /// Uses no heap, since memory may be short.

@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::os::fd::{AsFd, AsRawFd, BorrowedFd, OwnedFd};
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 
 use rustix::fs::{
@@ -11,12 +11,11 @@ use rustix::fs::{
 use rustix::io::Errno;
 use rustix::net::{bind, listen};
 
-use crate::guardian::protocol::descriptors;
 use crate::guardian::protocol::files::{LOCK, RECORD, SOCKET, socket_in};
 use crate::guardian::protocol::messages::{FRAME, Message, NO_STDIN, VERSION};
 use crate::guardian::protocol::spec::MAX_SPEC_BYTES;
+use crate::process::os;
 use crate::process::start_step::{Failed, StartStep, at};
-use crate::process::sys;
 
 /// The order to start a task.
 pub(crate) struct StartOrder {
@@ -33,7 +32,7 @@ pub(crate) fn receive(socket: &UnixStream, is_reused: bool) -> Result<StartOrder
     let mut descriptors = Vec::with_capacity(4);
     let message = loop {
         let mut frame = [0; FRAME];
-        let length = descriptors::receive(socket, &mut frame, &mut descriptors)
+        let length = os::receive_descriptors(socket, &mut frame, &mut descriptors)
             .unwrap_or_else(|| leave_without_order());
         read_all(socket, &mut frame[length..]);
         match Message::from_bytes(&frame) {
@@ -76,7 +75,7 @@ fn read_all(mut socket: &UnixStream, bytes: &mut [u8]) {
 
 /// The worker has no further task, or died before it had sent its order.
 fn leave_without_order() -> ! {
-    sys::exit(0)
+    os::exit(0)
 }
 
 /// Stores `length` bytes from the socket in a file without a name, and opens it for reading. So a task that never reads
@@ -90,7 +89,7 @@ fn store_stdin(
     let failed = at(StartStep::FILES);
     let mode = Mode::RUSR | Mode::WUSR;
     let flags = OFlags::RDWR | OFlags::CLOEXEC;
-    let file = match openat(directory, ".", flags | OFlags::TMPFILE, mode) {
+    let file = match os::unnamed_file(directory) {
         Ok(file) => file,
         Err(Errno::OPNOTSUPP | Errno::ISDIR | Errno::NOENT) => {
             let file = openat(directory, NAME, flags | OFlags::CREATE | OFlags::EXCL, mode)
@@ -106,9 +105,8 @@ fn store_stdin(
     if copied < length {
         leave_without_order();
     }
-    let path = format!("/proc/self/fd/{}", file.as_raw_fd());
     let reading = OFlags::RDONLY | OFlags::CLOEXEC;
-    open(path.as_str(), reading, Mode::empty()).map_err(failed)
+    open(os::procfs::path_of(&file), reading, Mode::empty()).map_err(failed)
 }
 
 /// Takes the lock of the attempt.

@@ -4,13 +4,13 @@ use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
 use rustix::fs::{AtFlags, Mode, OFlags, fcntl_setfl, ftruncate, openat, unlinkat};
 use rustix::io::{Errno, pread, pwrite, read};
-use rustix::pipe::{PipeFlags, pipe_with};
 
 use crate::guardian::protocol::files::{
     Layout, LogStream, MOST_CHANGES, ORDER, RECORD_DRAFT, cut_line, segment_name,
 };
 use crate::guardian::protocol::gaps::{Gaps, table_offset};
 use crate::process::Tail;
+use crate::process::os;
 
 /// How many times one pipe is read before the guardian looks at other events.
 const MAX_READS: usize = 8;
@@ -227,7 +227,7 @@ impl Output {
 
 /// Makes a pipe for an output of a task. Only our end, the first one, never blocks: the task expects a blocking pipe.
 pub(crate) fn pipe() -> Result<(OwnedFd, OwnedFd), Errno> {
-    let (ours, theirs) = pipe_with(PipeFlags::CLOEXEC)?;
+    let (ours, theirs) = os::pipe(true)?;
     fcntl_setfl(&ours, OFlags::NONBLOCK)?;
     Ok((ours, theirs))
 }

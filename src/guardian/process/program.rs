@@ -4,13 +4,11 @@ use std::os::fd::AsFd;
 use std::os::unix::net::UnixStream;
 
 use rustix::io::Errno;
-use rustix::process::{getpid, set_child_subreaper, setsid};
-use rustix::time::{TimerfdClockId, TimerfdFlags, timerfd_create};
+use rustix::process::setsid;
 
 use super::cgroup::Cgroup;
 use super::clock_now;
 use super::ending::wall_micros;
-use super::heritage::Heritage;
 use super::link::Link;
 use super::opening::{self, StartOrder};
 use super::output::{Order, Output, pipe};
@@ -21,18 +19,18 @@ use super::tree::Tree;
 use super::watch::{Phase, Watch};
 use crate::guardian::protocol::files::{LogStream, RECORD_BYTES};
 use crate::guardian::protocol::messages::Message;
+use crate::process::os::{self, Heritage};
 use crate::process::start_step::{Failed, StartStep, at};
 use crate::process::stretch::stretched_nanos;
-use crate::process::sys;
 
 /// Runs a guardian to its end.
 pub(crate) fn run(socket: &UnixStream) -> ! {
     match serve(socket) {
-        Ok(()) => sys::exit(0),
+        Ok(()) => os::exit(0),
         Err((step, errno)) => {
             let errno = u64::from(errno.raw_os_error().unsigned_abs());
             let _ = Message::Failed { step: step.0, errno }.send(socket);
-            sys::exit(1)
+            os::exit(1)
         }
     }
 }
@@ -40,7 +38,7 @@ pub(crate) fn run(socket: &UnixStream) -> ! {
 fn serve(socket: &UnixStream) -> Result<(), Failed> {
     let order = opening::receive(socket, false)?;
     setsid().map_err(at(StartStep::SESSION))?;
-    set_child_subreaper(Some(getpid())).map_err(at(StartStep::SESSION))?;
+    os::adopt_orphans().map_err(at(StartStep::SESSION))?;
     let mut heritage = supervise(order, socket, None)?;
     while heritage.is_some() {
         heritage = supervise(opening::receive(socket, true)?, socket, heritage)?;
@@ -75,12 +73,10 @@ fn supervise(
         make_logs(directory.as_fd(), &mut outputs, &mut order_of_outputs).map_err(in_files)?;
         listener = Some(opening::listener(directory.as_fd()).map_err(in_watch)?);
     }
-    let children = Tree::open_children().map_err(in_watch)?;
-    let timer =
-        timerfd_create(TimerfdClockId::Boottime, TimerfdFlags::CLOEXEC | TimerfdFlags::NONBLOCK)
-            .map_err(in_watch)?;
-    let signals = sys::child_signals().map_err(in_watch)?;
-    let shutdown_signals = sys::shutdown_signals().map_err(in_watch)?;
+    let children = os::procfs::open_children().map_err(in_watch)?;
+    let timer = os::boot_timer().map_err(in_watch)?;
+    let signals = os::child_signals().map_err(in_watch)?;
+    let shutdown_signals = os::shutdown_signals().map_err(in_watch)?;
     let link = Link::new(rustix::io::fcntl_dupfd_cloexec(socket, 3).map_err(in_watch)?);
     let buffer = vec![0; RECORD_BYTES].into_boxed_slice();
     let cgroup = Cgroup::create(&plan.cgroup);

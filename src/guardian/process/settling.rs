@@ -13,7 +13,7 @@ use super::output::{Order, Output, create, write_all};
 use super::watch::Watch;
 use super::{clock_now, opening};
 use crate::guardian::protocol::files::{TOKEN, hex};
-use crate::process::sys;
+use crate::process::os;
 
 /// A task that runs for longer than this is a long one, in nanoseconds.
 pub(super) const SHORT_TASK: u64 = 100_000_000;
@@ -33,7 +33,7 @@ impl Watch {
         if self.listener.is_none() && self.make_deferred_files().is_err() {
             self.settles_at = Some(clock_now().saturating_add(RETRY_PAUSE));
         }
-        sys::give_memory_back();
+        os::give_memory_back();
     }
 
     fn make_deferred_files(&mut self) -> Result<(), Errno> {

@@ -4,14 +4,13 @@ use std::ffi::CString;
 use std::os::fd::{AsFd, OwnedFd};
 
 use rustix::io::Errno;
-use rustix::pipe::{PipeFlags, pipe_with};
 use rustix::process::{Pid, getpid};
 
 use super::cgroup::Cgroup;
 use super::memory_limit::MemoryLimit;
 use crate::guardian::protocol::spec::{Decoder, Reuse, Terms};
 use crate::process::launch::Launch;
-use crate::process::sys::{self, Pointers};
+use crate::process::os::{self, Pointers};
 use crate::process::tag::Tag;
 
 /// A decoded spec.
@@ -64,11 +63,11 @@ impl Plan {
         [stdin, stdout, stderr]: [OwnedFd; 3],
         cgroup: Option<&Cgroup>,
     ) -> Result<Started, Errno> {
-        let (exec_result, report) = pipe_with(PipeFlags::CLOEXEC | PipeFlags::NONBLOCK)?;
+        let (exec_result, report) = os::pipe(false)?;
         let (descriptors, guardian) = ([stdin, stdout, stderr, report], getpid());
         let memory_limit =
             self.memory.as_ref().and_then(|(path, bytes)| MemoryLimit::create(path, *bytes));
-        match cgroup.map_or_else(sys::fork, Cgroup::fork)? {
+        match cgroup.map_or_else(os::fork, Cgroup::fork)? {
             Some(pid) => Ok(Started { pid, exec_result, memory_limit }),
             None => {
                 memory_limit.iter().for_each(MemoryLimit::enter);

@@ -11,17 +11,16 @@ use std::os::fd::OwnedFd;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 
-use rustix::fs::{Mode, OFlags, open};
 use rustix::io::{Errno, pread};
 use rustix::process::{
-    Pid, PidfdFlags, Signal, WaitId, WaitIdOptions, getpgid, getpgrp, kill_process,
-    kill_process_group, pidfd_open, pidfd_send_signal, waitid,
+    Pid, Signal, WaitId, WaitIdOptions, getpgid, getpgrp, kill_process, kill_process_group, waitid,
 };
 
 use super::cgroup::Cgroup;
 use crate::process::End;
-use crate::process::children::{children_of, has_left, is_git_daemon, peek, signal_group, stat_of};
-use crate::process::sys::{Used, reap_counting};
+use crate::process::children::{has_left, is_git_daemon, peek, signal_group};
+use crate::process::os::procfs::{children_of, stat_of};
+use crate::process::os::{Used, hold_process, reap_counting, signal_process};
 
 /// The maximum number of unkillable processes in a record.
 const MAX_NAMED: usize = 8;
@@ -58,13 +57,8 @@ pub(crate) struct Tree {
 }
 
 impl Tree {
-    /// Opens the list of child processes. Do this before the first child is made.
-    pub(crate) fn open_children() -> Result<OwnedFd, Errno> {
-        let flags = OFlags::RDONLY | OFlags::CLOEXEC;
-        open("/proc/thread-self/children", flags, Mode::empty())
-    }
-
-    /// `leader` must be a child that was not reaped. It leads its own session and group, or is about to.
+    /// `leader` must be a child that was not reaped. It leads its own session and group, or is about to. `children` must
+    /// come from `open_children`, before the first child was made.
     pub(crate) fn new(
         leader: Pid,
         children: OwnedFd,
@@ -114,7 +108,7 @@ impl Tree {
             else {
                 continue;
             };
-            let Ok(process) = pidfd_open(process, PidfdFlags::empty()) else { continue };
+            let Ok(process) = hold_process(process) else { continue };
             let Some(stat) = stat_of(pid).filter(|stat| stat.started == started) else { continue };
             let children = children_of(pid).into_iter();
             let children = children.filter_map(|child| Some((child, stat_of(child)?)));
@@ -131,8 +125,8 @@ impl Tree {
                 self.git_daemons.push(pid);
             }
             if !forwards_term && pid != leader && stat.group != leader {
-                let _ = pidfd_send_signal(&process, Signal::TERM);
-                let _ = pidfd_send_signal(&process, Signal::CONT);
+                let _ = signal_process(&process, Signal::TERM);
+                let _ = signal_process(&process, Signal::CONT);
             }
         }
         self.signal(Signal::TERM);

@@ -5,13 +5,9 @@ use std::time::Duration;
 
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::io::{Errno, read};
-use rustix::net::sockopt::socket_peercred;
-use rustix::net::{SocketFlags, accept_with};
 use rustix::process::{Pid, getpid, getuid};
-use rustix::time::{Itimerspec, TimerfdTimerFlags, Timespec, timerfd_settime};
 
 use super::clock_now;
-use super::heritage::Heritage;
 use super::link::{Link, Received};
 use super::memory_limit::MemoryLimit;
 use super::output::{Order, Output};
@@ -21,6 +17,7 @@ use crate::domain::ending::EndedBy;
 use crate::guardian::protocol::messages::{Message, VERSION};
 use crate::guardian::protocol::spec::Terms;
 use crate::process::End;
+use crate::process::os::{self, Heritage};
 use crate::process::start_step::{Failed, StartStep};
 
 /// How many new connections may wait to send their hello. A newer one replaces the oldest.
@@ -136,13 +133,7 @@ impl Watch {
         if due == self.timer_at {
             return;
         }
-        let value = Timespec {
-            tv_sec: i64::try_from(due / 1_000_000_000).unwrap_or(i64::MAX),
-            tv_nsec: i64::try_from(due % 1_000_000_000).unwrap_or(0),
-        };
-        let never = Timespec { tv_sec: 0, tv_nsec: 0 };
-        let setting = Itimerspec { it_interval: never, it_value: value };
-        if timerfd_settime(&self.timer, TimerfdTimerFlags::ABSTIME, &setting).is_ok() {
+        if os::set_boot_timer(&self.timer, Duration::from_nanos(due)).is_ok() {
             self.timer_at = due;
         }
     }
@@ -220,13 +211,12 @@ impl Watch {
 
     fn accept(&mut self) {
         let Some(listener) = &self.listener else { return };
-        let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
         // The number is limited, so that endless connections cannot block the loop.
         for _ in 0..MAX_WAITING {
-            let Ok(socket) = accept_with(listener, flags) else { return };
+            let Ok(socket) = os::accept(listener) else { return };
             // The mode of the directory already keeps other users out. This check still holds if somebody changed the
             // mode.
-            if !socket_peercred(&socket).is_ok_and(|peer| peer.uid == getuid()) {
+            if !os::peer_of(&socket).is_ok_and(|peer| peer.user == getuid()) {
                 continue;
             }
             self.waiting.rotate_right(1);

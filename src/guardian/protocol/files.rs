@@ -12,10 +12,12 @@
 
 use std::fmt;
 use std::io::Write;
-use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
+use std::os::fd::{BorrowedFd, OwnedFd};
 
 use rustix::io::Errno;
-use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType, socket_with};
+use rustix::net::SocketAddrUnix;
+
+use crate::process::os::{self, procfs};
 
 /// The guardian holds this lock to the end of the attempt. Giving up the attempt removes the file.
 pub(crate) const LOCK: &str = "guard.lock";
@@ -52,11 +54,9 @@ pub(crate) fn hex(bytes: &[u8]) -> String {
 
 /// Makes a socket that never blocks, and the address of the guardian's socket in an attempt's directory.
 pub(crate) fn socket_in(directory: BorrowedFd<'_>) -> Result<(OwnedFd, SocketAddrUnix), Errno> {
-    let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
-    let socket = socket_with(AddressFamily::UNIX, SocketType::STREAM, flags, None)?;
     // The path of the directory can be too long for a socket address.
-    let path = format!("/proc/self/fd/{}/{SOCKET}", directory.as_raw_fd());
-    Ok((socket, SocketAddrUnix::new(path)?))
+    let path = format!("{}/{SOCKET}", procfs::path_of(directory));
+    Ok((os::unix_socket()?, SocketAddrUnix::new(path)?))
 }
 
 /// An output of a task.

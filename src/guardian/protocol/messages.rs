@@ -10,10 +10,9 @@ use std::ops::Range;
 use std::os::fd::AsFd;
 
 use rustix::io::Errno;
-use rustix::net::{SendFlags, send};
 
 use crate::domain::ending::EndedBy;
-use crate::process::End;
+use crate::process::{End, os};
 
 /// The version of the messages and of the spec.
 pub(crate) const VERSION: u64 = 1;
@@ -172,7 +171,7 @@ impl Message {
 
     /// Sends the message without waiting. The kernel takes so few bytes completely or not at all.
     pub(crate) fn send(self, socket: impl AsFd) -> Result<(), Errno> {
-        send(socket, &self.to_bytes(), SendFlags::DONTWAIT | SendFlags::NOSIGNAL).map(drop)
+        os::send(socket, &self.to_bytes(), false).map(drop)
     }
 
     /// Returns `None` for a message that this version does not know.

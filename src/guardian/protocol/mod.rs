@@ -1,6 +1,5 @@
 //! The protocol between workers and guardians, and the files that both use.
 
-pub(crate) mod descriptors;
 pub(crate) mod extension;
 pub(crate) mod files;
 pub(crate) mod gaps;

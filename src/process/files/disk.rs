@@ -47,18 +47,9 @@ pub(crate) fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     }
 }
 
-/// Writes everything to the disk that is pending on the file system of `path`.
-pub(crate) fn sync_file_system(path: &Path) -> io::Result<()> {
-    Ok(rustix::fs::syncfs(File::open(path)?)?)
-}
-
 /// Whether the disk has no room for the 32 KiB that each open database needs.
 pub(crate) fn is_full(path: &Path) -> bool {
     free_bytes(path).is_some_and(|free| free < 32 << 10)
-}
-
-pub(crate) fn is_tmpfs(path: &Path) -> bool {
-    rustix::fs::statfs(path).is_ok_and(|disk| disk.f_type == libc::TMPFS_MAGIC)
 }
 
 pub(crate) fn free_bytes(path: &Path) -> Option<u64> {

@@ -2,6 +2,5 @@
 
 pub mod damage;
 pub(crate) mod disk;
-pub mod file_system;
 pub(crate) mod probe;
 pub mod reserve;

@@ -6,7 +6,6 @@
 
 use std::collections::HashMap;
 use std::ffi::{OsStr, OsString};
-use std::fs;
 use std::io;
 use std::os::fd::AsFd;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
@@ -17,7 +16,6 @@ use std::time::{Duration, Instant};
 
 use rustix::fs::{Access, Mode, OFlags, access, open};
 use rustix::io::{Errno, read};
-use rustix::net::{SendFlags, send};
 use rustix::process::setsid;
 use tokio::net::UnixStream;
 use tokio::time::timeout;
@@ -25,8 +23,8 @@ use tokio::time::timeout;
 use crate::off_thread::off_thread;
 use crate::process::TaskCommand;
 use crate::process::helper::{Child, GuardianProgram};
+use crate::process::os;
 use crate::process::program::{candidates, from};
-use crate::process::sys;
 
 /// A file system has 10 s to answer, in short waits. A stall of the whole machine uses up only one of them.
 const WAITS: u32 = 20;
@@ -170,8 +168,7 @@ impl Probes {
         if state.hung.is_empty() {
             return None;
         }
-        // Reading this list touches no other file system.
-        let mounts = fs::read_to_string("/proc/self/mountinfo").ok()?;
+        let mounts = os::procfs::mounts().ok()?;
         let mount = mount_of(path, &mounts)?;
         let is_shared = |(dead, _): &(PathBuf, _)| mount_of(dead, &mounts).as_ref() == Some(&mount);
         state.hung.iter().any(is_shared).then_some(mount)
@@ -241,7 +238,7 @@ impl Prober {
     async fn ask(&self, path: &Path) -> io::Result<Option<bool>> {
         let mut question = path.as_os_str().as_bytes().to_vec();
         question.push(0);
-        if send(&self.socket, &question, SendFlags::NOSIGNAL)? < question.len() {
+        if os::send(&self.socket, &question, true)? < question.len() {
             return Err(io::ErrorKind::WriteZero.into());
         }
         for _ in 0..WAITS {
@@ -277,14 +274,14 @@ pub(crate) const VERB: &str = "__prober";
 
 /// Runs as a prober until the other side closes the socket.
 pub(crate) fn serve_process() -> ! {
-    sys::close_all_others();
-    sys::hold_back_signals();
+    os::close_all_others();
+    os::hold_back_signals();
     // Leaves the worker's process group, so that signals to the group do not reach this process.
     let _ = setsid();
-    if let Ok(socket) = sys::leave_standard_input() {
+    if let Ok(socket) = os::leave_standard_input() {
         serve(&socket);
     }
-    sys::exit(0)
+    os::exit(0)
 }
 
 /// Reads paths that end with NUL, touches each of them and answers with one byte.
@@ -303,7 +300,7 @@ fn serve(socket: &impl AsFd) {
             }
             let answer = touch(Path::new(OsStr::from_bytes(&path)));
             path.clear();
-            if send(socket, &[answer.into()], SendFlags::NOSIGNAL).is_err() {
+            if os::send(socket, &[answer.into()], true).is_err() {
                 return;
             }
         }

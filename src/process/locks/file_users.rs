@@ -11,9 +11,11 @@ use std::time::Duration;
 use rustix::param::clock_ticks_per_second;
 use rustix::process::{Flock, FlockType, fcntl_getlk, getpid};
 
-use super::lock_table::LockTable;
 use crate::process::boot_time::BootTime;
-use crate::process::children::{processes, stat_of};
+use crate::process::os::lock_table::LockTable;
+use crate::process::os::procfs::{
+    arguments_of, directory_of, open_files_of, processes, program_of, stat_of, tcp_listeners,
+};
 
 /// A process that holds a lock. Nothing is known about one in another PID namespace.
 #[derive(Debug, Default)]
@@ -58,53 +60,33 @@ pub(crate) fn locker_of(path: &Path) -> Option<u32> {
 
 /// Whether the process is known to have the file open.
 pub(crate) fn has_open(pid: u32, path: &Path) -> bool {
-    let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
-    // The names are compared, since `stat` would block on a file of a dead mount. A deleted file has a suffix there.
-    descriptors.filter_map(|entry| fs::read_link(entry.path()).ok()).any(|open| open == path)
+    open_files_of(pid.cast_signed()).is_ok_and(|mut files| files.any(|file| file.path == path))
 }
 
 /// Another process whose working directory, or one of whose open files, is in this directory.
 pub(crate) fn user_of_directory(directory: &Path) -> Option<i32> {
     let uses = |pid: &i32| {
-        let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
-        let mut links =
-            descriptors.map(|entry| entry.path()).chain([format!("/proc/{pid}/cwd").into()]);
-        links.any(|link| fs::read_link(link).is_ok_and(|target| target.starts_with(directory)))
+        let files = open_files_of(*pid).into_iter().flatten().map(|file| file.path);
+        files.chain(directory_of(*pid)).any(|path| path.starts_with(directory))
     };
     processes().ok()?.filter(|pid| *pid != getpid().as_raw_pid()).find(uses)
 }
 
 /// A TCP port on which another program listens from a working directory in this one.
 pub(crate) fn server_in(directory: &Path) -> Option<u16> {
-    const LISTENING: &str = "0A";
-    let tables = ["tcp", "tcp6"]
-        .map(|name| fs::read_to_string(format!("/proc/net/{name}")).unwrap_or_default());
-    let listener = |line: &str| {
-        let fields: Vec<&str> = line.split_whitespace().collect();
-        let port = u16::from_str_radix(fields.get(1)?.rsplit(':').next()?, 16).ok()?;
-        let socket = PathBuf::from(format!("socket:[{}]", fields.get(9)?));
-        (fields[3] == LISTENING).then_some((socket, port))
-    };
-    let ports: BTreeMap<PathBuf, u16> =
-        tables.iter().flat_map(|table| table.lines()).filter_map(listener).collect();
-    let link =
-        |pid: i32, name: &str| fs::read_link(format!("/proc/{pid}/{name}")).unwrap_or_default();
-    let own = link(getpid().as_raw_pid(), "exe");
-    let inside = processes()
-        .ok()?
-        .filter(|pid| link(*pid, "cwd").starts_with(directory) && link(*pid, "exe") != own);
-    let descriptors =
-        inside.flat_map(|pid| fs::read_dir(format!("/proc/{pid}/fd"))).flatten().flatten();
-    descriptors.filter_map(|entry| ports.get(&fs::read_link(entry.path()).ok()?).copied()).min()
+    let ports: BTreeMap<PathBuf, u16> = tcp_listeners().into_iter().collect();
+    let own = program_of(getpid().as_raw_pid());
+    let is_inside = |pid: i32| directory_of(pid).is_some_and(|it| it.starts_with(directory));
+    let inside = processes().ok()?.filter(|pid| is_inside(*pid) && program_of(*pid) != own);
+    inside.flat_map(open_files_of).flatten().filter_map(|file| ports.get(&file.path).copied()).min()
 }
 
 fn describe(pid: i32) -> FileUser {
     let uptime = Duration::from_nanos(BootTime::now().as_nanos()).as_secs_f64();
     let started = stat_of(pid).map(|stat| stat.started as f64 / clock_ticks_per_second() as f64);
-    let line = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     FileUser {
         pid: Some(pid),
         age: started.map(|started| uptime - started),
-        arguments: line.split_terminator('\0').map(str::to_owned).collect(),
+        arguments: arguments_of(pid).unwrap_or_default(),
     }
 }

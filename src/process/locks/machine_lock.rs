@@ -38,6 +38,7 @@ pub(crate) use bytes::ByteLocks;
 pub use holder::Holder;
 
 use crate::process::disk::{self, lock};
+use crate::process::os::procfs::boot_id;
 
 /// The directory of the locks that all users of a machine share.
 pub const SHARED: &str = "/run/lock/leasehold";
@@ -252,11 +253,6 @@ impl LockDir {
         if self.path == Path::new(SHARED) { LockDir::shared() } else { LockDir::open(&self.path) }?;
         open_or_make(path, access, mode)
     }
-}
-
-/// Identifies this boot of the machine.
-pub(crate) fn boot_id() -> io::Result<String> {
-    Ok(fs::read_to_string("/proc/sys/kernel/random/boot_id")?.trim().to_owned())
 }
 
 /// Opens a lock file, and creates it if it is missing.

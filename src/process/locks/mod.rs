@@ -21,10 +21,9 @@
 //! | the background worker's file | its supervisor | allows one background worker per store and user | `cli::place` |
 //! | an archive, the tokens, the ended sessions | the writing process | serializes writes | `cli::archive`, `server::access` |
 //!
-//! [`lock_table`] and [`file_users`] find a holder without taking its lock.
+//! [`LockTable`](super::LockTable) and [`file_users`] find a holder without taking its lock.
 
 pub(crate) mod file_users;
-pub(crate) mod lock_table;
 pub mod machine_lock;
 pub(crate) mod presence;
 pub mod slot;

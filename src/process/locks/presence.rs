@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{Mode, OFlags, open};
 
-use super::machine_lock::{LockDir, LockState, boot_id, id_lock};
-use crate::process::children::{processes, stat_of};
+use super::machine_lock::{LockDir, LockState, id_lock};
 use crate::process::file_system::network_name;
-use crate::process::tag::Tag;
+use crate::process::os::procfs::{Environment, boot_id, processes, stat_of};
+use crate::process::tag::{Tag, VARIABLES};
 
 /// Locks on the directory of a SQLite store, one byte for each worker and each kept task.
 ///
@@ -115,15 +115,9 @@ impl LiveAttempts {
 /// `/proc` cannot be read.
 pub(crate) fn tasks_with_processes() -> io::Result<LiveAttempts> {
     let task_of = |pid: i32| {
-        let environment = fs::read(format!("/proc/{pid}/environ")).ok()?;
-        let value = |name: &[u8]| {
-            let mut entries = environment.split(|byte| *byte == 0);
-            std::str::from_utf8(entries.find_map(|entry| entry.strip_prefix(name))?).ok()
-        };
-        Some((
-            value(b"LEASEHOLD_TASK_ID=")?.to_owned(),
-            value(b"LEASEHOLD_ATTEMPT=")?.parse().ok()?,
-        ))
+        let environment = Environment::of(pid).ok()?;
+        let [task_id, attempt, _] = VARIABLES.map(|name| environment.get(name)?.to_str());
+        Some((task_id?.to_owned(), attempt?.parse().ok()?))
     };
     let tag_of =
         |pid| Tag::of_process(pid).filter(|_| stat_of(pid).is_some_and(|stat| stat.is_alive));

@@ -13,9 +13,9 @@ use rustix::fs::fsync;
 use serde::{Deserialize, Serialize};
 use tracing::warn;
 
-use super::lock_table::LockTable;
 use crate::process::damage::{self, intact, make_way_for_file};
 use crate::process::disk::{self, lock};
+use crate::process::os::lock_table::LockTable;
 
 /// The directory of environment snapshots.
 pub(crate) const ENVIRONMENTS: &str = "environments";

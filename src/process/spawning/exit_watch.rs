@@ -3,12 +3,12 @@
 use std::os::fd::OwnedFd;
 use std::time::Duration;
 
-use rustix::process::{PidfdFlags, pidfd_open};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 
 use super::leader::Leader;
 use crate::process::End;
+use crate::process::os::hold_process;
 
 /// The pause between two looks if there is no process descriptor.
 const POLL: Duration = Duration::from_millis(20);
@@ -19,7 +19,7 @@ pub(crate) struct ExitWatch(Option<AsyncFd<OwnedFd>>);
 impl ExitWatch {
     /// Falls back to polling instead of failing, because the process already runs.
     pub(crate) fn new(leader: &Leader) -> Self {
-        Self(pidfd_open(leader.pid, PidfdFlags::empty()).ok().and_then(watch))
+        Self(hold_process(leader.pid).ok().and_then(watch))
     }
 
     /// Waits for the leader's end. Dropping the future loses nothing.

@@ -10,10 +10,12 @@ use std::process::{self, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use rustix::process::{Pid, PidfdFlags, pidfd_open};
+use rustix::process::Pid;
 
 use super::leader::reap_later;
 use crate::process::children::has_left;
+use crate::process::os::hold_process;
+use crate::process::os::procfs::OWN_PROGRAM;
 use crate::process::stretch;
 
 /// The prefix of the variables that a helper inherits. The dynamic linker needs them.
@@ -38,7 +40,7 @@ impl GuardianProgram {
     /// Nothing if `main` did not call [`guardian_entry`](crate::guardian_entry). Then the program would start a second
     /// copy of itself instead of a guardian.
     pub fn this() -> Option<Self> {
-        ENTERED.load(Ordering::Relaxed).then(|| Self { path: "/proc/self/exe".into() })
+        ENTERED.load(Ordering::Relaxed).then(|| Self { path: OWN_PROGRAM.into() })
     }
 
     /// An installed `leasehold`, or another program whose `main` calls [`guardian_entry`](crate::guardian_entry).
@@ -74,7 +76,7 @@ impl Child {
     /// Waits for the end of the helper, at most for `patience`, and reaps it. This blocks.
     pub(crate) fn leave(&mut self, patience: Duration) {
         if !self.reap()
-            && let Ok(process) = pidfd_open(Pid::from_child(&self.0), PidfdFlags::empty())
+            && let Ok(process) = hold_process(Pid::from_child(&self.0))
         {
             has_left(&process, Some(Instant::now() + patience));
             self.reap();

@@ -5,15 +5,11 @@ use std::ffi::CString;
 use std::os::fd::{AsRawFd, BorrowedFd};
 
 use rustix::io::{Errno, write};
-use rustix::process::{
-    Pid, Resource, Rlimit, Signal, chdir, getppid, getrlimit, set_parent_process_death_signal,
-    setrlimit, setsid,
-};
-use rustix::thread::set_no_new_privs;
+use rustix::process::{Pid, Resource, Rlimit, chdir, getppid, getrlimit, setrlimit, setsid};
 
 use super::start_step::{Failed, StartStep, at};
 use crate::domain::settings::TaskLimits;
-use crate::process::sys::{self, Pointers};
+use crate::process::os::{self, Pointers};
 use crate::process::tag::Tag;
 
 /// How many seconds of CPU time a task gets after SIGXCPU, before it is killed.
@@ -37,7 +33,7 @@ impl Launch {
     pub(crate) fn run(&self, [standard @ .., report]: [BorrowedFd<'_>; 4], guardian: Pid) -> ! {
         let Err((step, errno)) = self.become_task(standard, guardian);
         let _ = write(report, &step.report(errno));
-        sys::exit(127)
+        os::exit(127)
     }
 
     /// Returns only when the program could not be executed.
@@ -47,13 +43,13 @@ impl Launch {
         guardian: Pid,
     ) -> Result<Infallible, Failed> {
         setsid().map_err(at(StartStep::TASK))?;
-        set_parent_process_death_signal(Some(Signal::KILL)).map_err(at(StartStep::TASK))?;
+        os::die_with_parent().map_err(at(StartStep::TASK))?;
         // The guardian may have died before the death signal was set.
         if getppid() != Some(guardian) {
-            sys::exit(127);
+            os::exit(127);
         }
         for (number, fd) in (0..).zip(standard) {
-            sys::become_standard(fd.as_raw_fd(), number).map_err(at(StartStep::DESCRIPTORS))?;
+            os::become_standard(fd.as_raw_fd(), number).map_err(at(StartStep::DESCRIPTORS))?;
         }
         if !self.cwd.is_empty() {
             chdir(self.cwd.as_c_str()).map_err(at(StartStep::CWD))?;
@@ -63,14 +59,14 @@ impl Launch {
         }
         self.set_limits().map_err(at(StartStep::LIMITS))?;
         if self.no_new_privileges {
-            set_no_new_privs(true).map_err(at(StartStep::LIMITS))?;
+            os::forbid_new_privileges().map_err(at(StartStep::LIMITS))?;
         }
-        sys::hide_all_others();
+        os::hide_all_others();
         // The signals have their default actions. A signal that came meanwhile was held back, and acts now.
-        sys::let_signals_through();
+        os::let_signals_through();
         let mut pauses = self.busy_pauses.iter();
         loop {
-            let errno = sys::execute(&self.program, &self.argv, &self.env);
+            let errno = os::execute(&self.program, &self.argv, &self.env);
             match pauses.next() {
                 Some(pause) if errno == Errno::TXTBSY => std::thread::sleep(*pause),
                 _ => return Err((StartStep::EXEC, errno)),

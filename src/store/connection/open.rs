@@ -44,6 +44,7 @@ pub(crate) fn open(
 ) -> Result<(AnyConn, Verdict, Option<Arc<Pin>>), StoreError> {
     const DOING: &str = "open the store";
     let shown = &url.to_string();
+    process::check_system()?;
     if let StoreUrl::Sqlite(path) = url {
         process::check()?;
         admit(path, shown)?;

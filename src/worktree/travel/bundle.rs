@@ -1,14 +1,12 @@
 //! Creates and unpacks git bundles.
 
-use std::fs::File;
 use std::hash::{BuildHasher, Hasher, RandomState};
-use std::io::{self, Seek, Write};
+use std::io::{Seek, Write};
 use std::sync::Arc;
-
-use rustix::fs::{MemfdFlags, memfd_create};
 
 use crate::domain::notation::size_in_words;
 use crate::domain::remote::MAX_BUNDLE_BYTES;
+use crate::process::os::memory_file;
 use crate::worktree::git::Git;
 use crate::worktree::{Result, WorktreeError};
 
@@ -43,7 +41,7 @@ pub(super) fn parts(data: &[u8]) -> Result<(Vec<String>, &[u8])> {
 
 /// Adds the objects of a pack, if they pass git's checks. `git fetch` checks those of a bundle only since 2.46.
 pub(super) fn unpack(git: &Git, pack: &[u8]) -> Result<()> {
-    let mut input = File::from(memfd_create("pack", MemfdFlags::CLOEXEC).map_err(io::Error::from)?);
+    let mut input = memory_file("pack")?;
     input.write_all(pack)?;
     input.rewind()?;
     let git = git.clone().holding(&Arc::new(input));

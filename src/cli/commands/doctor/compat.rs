@@ -1,9 +1,8 @@
 //! The checks of release c796925, for scripts that select them from `doctor --json`. Most are parts of today's checks.
 
-use std::fs;
-
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::guardian::Facility;
+use leasehold::internal::os::may_gain_privileges;
 use leasehold::process::cgroup;
 use leasehold::store::StoreUrl;
 
@@ -62,13 +61,11 @@ fn machine_checks() -> Vec<Finding> {
         "cgroup",
         parent.map(|parent| format!("tasks get cgroups below {}", parent.display())),
     ));
-    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let privileges =
-        match status.lines().find_map(|line| line.strip_prefix("NoNewPrivs:")).map(str::trim) {
-            Some("0") => "not set",
-            Some(_) => "set",
-            None => "not known",
-        };
+    let privileges = match may_gain_privileges() {
+        Some(true) => "not set",
+        Some(false) => "set",
+        None => "not known",
+    };
     found.push(finding("no-new-privs", Ok(privileges.into())));
     found
 }

@@ -13,6 +13,7 @@ use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::kinds::need_li;
 use leasehold::guardian::{AttemptDir, Facility};
 use leasehold::internal::Sort;
+use leasehold::internal::os;
 use leasehold::launch::find_li;
 use leasehold::process::file_system::{is_fuse, network_name};
 use leasehold::process::slot::Slot;
@@ -140,11 +141,9 @@ pub(super) fn kernel(worker: Option<u32>) -> Result<String, Trouble> {
     }
 }
 
-/// The text of `/proc/<pid>/cgroup`. It is empty without a worker, since the service of this shell says nothing about a later one.
+/// Empty without a worker, since the service of this shell says nothing about a later one.
 fn cgroups_of(worker: Option<u32>) -> String {
-    worker
-        .and_then(|pid| fs::read_to_string(format!("/proc/{pid}/cgroup")).ok())
-        .unwrap_or_default()
+    worker.map(|pid| os::cgroups_of(pid.cast_signed())).unwrap_or_default()
 }
 
 pub(super) fn without(facility: &Facility) -> Trouble {

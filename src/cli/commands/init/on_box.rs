@@ -5,6 +5,7 @@ use std::process::{Command, Stdio};
 
 use leasehold::agents::AGENTS;
 use leasehold::domain::describe::quoted;
+use leasehold::internal::os::{own_cgroups, program_of};
 use leasehold::internal::{included_files, missing_login};
 use leasehold::process::check_program;
 
@@ -82,15 +83,14 @@ fn start_worker(store: &StoreOption, state: &StateOption) -> Result<(), Failure>
         Some(worker) if is_replaced(worker.as_raw_pid()) => run(&["restart"])?,
         Some(_) => return out::print("a worker is already running\n"),
         None => {
-            let groups = std::fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
-            logout_of(&groups).is_some() && run(&["service", "install"])? || run(&["start"])?
+            logout_of(&own_cgroups()).is_some() && run(&["service", "install"])? || run(&["start"])?
         }
     };
     is_started.then_some(()).ok_or(Failure::Refused("no worker was started".into()))
 }
 
 fn is_replaced(worker: i32) -> bool {
-    std::fs::read_link(format!("/proc/{worker}/exe")).is_ok_and(|program| !program.exists())
+    program_of(worker).is_some_and(|program| !program.exists())
 }
 
 /// Installs the packages in the checkout too, for tasks without a worktree.

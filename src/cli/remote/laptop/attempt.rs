@@ -457,9 +457,11 @@ impl<'a> Attempt<'a> {
             (None, _) => {}
         }
         match (&end, self.version.as_ref().filter(|version| *version != VERSION)) {
-            (Ok(End::Code(2)), Some(version)) if !self.request.conduct.waits => {
+            (Ok(End::Code(code)), Some(version))
+                if *code == 2 && !self.request.conduct.waits || self.call.verb() == "doctor" =>
+            {
                 failure::say(&format!(
-                    "{host} has leasehold {version}, and this is {VERSION}; `leasehold init --remote {host} --install` upgrades it",
+                    "{host} has leasehold {version}, and this is {VERSION}; if the box is behind, run `leasehold init --remote {host} --install`",
                     host = self.host()
                 ));
             }

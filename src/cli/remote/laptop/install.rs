@@ -1,22 +1,27 @@
-//! Finds leasehold on a box, or copies this program there.
+//! Finds leasehold on a box, or installs it there: a copy of this program, or the one that fits from a release.
 
 use std::fs::File;
 use std::io::{self, IsTerminal, stderr, stdin};
 
 use leasehold::domain::build::{Build, VERSION};
 use leasehold::domain::describe::quoted;
+use leasehold::domain::secret::masked;
+use leasehold::internal::os::IS_CLIENT;
 
+use super::release;
 use super::ssh::{self, Connection, Problem, Remarks};
 use crate::cli::link::messages::{Greeting, Hello};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 
 const DESTINATION: &str = "~/.local/bin/leasehold";
+const OTHER_WAYS: &str =
+    "name the directory or URL of a release with --release, or install leasehold there yourself";
 /// The new program takes its place only if it is complete and runs there.
 const COPY: &str = r#"mkdir -p "$HOME/.local/bin" && cd "$HOME/.local/bin" && cat >leasehold.new && test $(wc -c <leasehold.new) = $size && chmod 755 leasehold.new && ./leasehold.new --version && mv leasehold.new leasehold || { rm -f leasehold.new; exit 1; }"#;
 
 /// Makes sure that the box has a program that works with this one. `may_copy` saves the question.
-pub(super) fn provide(host: &str, may_copy: bool) -> Result<(), Failure> {
+pub(super) fn provide(host: &str, may_copy: bool, release: Option<&str>) -> Result<(), Failure> {
     let found = probe(host)?;
     let own = Build::current();
     let state = match &found {
@@ -25,10 +30,13 @@ pub(super) fn provide(host: &str, may_copy: bool) -> Result<(), Failure> {
             (theirs.version, theirs.committed_at) = (version.clone(), *committed_at);
             // Builds without a commit cannot be told apart.
             let may_differ = may_copy && theirs == own && own.committed_at.is_none();
-            if !theirs.is_older_than(&own) && !may_differ {
+            let is_replaced =
+                release.is_some() && version != VERSION && !own.is_older_than(&theirs);
+            if !theirs.is_older_than(&own) && !may_differ && !is_replaced {
                 return out::print(&format!("{host} has leasehold {version}\n"));
             }
-            format!("{host} has the older leasehold {version}")
+            let which = if theirs.is_older_than(&own) { "the older" } else { "another build of" };
+            format!("{host} has {which} leasehold {version}")
         }
         Err(Problem::Missing) => format!("leasehold is not installed on {host}"),
         Err(Problem::Older) => format!("the leasehold on {host} is too old for this one"),
@@ -41,24 +49,23 @@ pub(super) fn provide(host: &str, may_copy: bool) -> Result<(), Failure> {
         }
         Err(problem) => return Err(Failure::Refused(problem.in_words(host))),
     };
-    let by_hand = "install leasehold there as on this machine";
-    let (theirs, ours) = (run(host, "uname -sm", None)?, system());
-    let question = format!("{state}. Copy this program to {DESTINATION} there?");
-    let advice = if theirs != ours {
-        format!("this program is for {ours}, and that machine is {theirs}, so {by_hand}")
-    } else if may_copy
-        || stdin().is_terminal() && stderr().is_terminal() && failure::confirm(&question)?
-    {
-        let program = File::open(std::env::current_exe()?)?;
-        let script = format!("size={}; {COPY}", program.metadata()?.len());
-        out::print(&format!("copying leasehold {VERSION} to {DESTINATION} on {host}\n"))?;
-        let copied = run(host, &script, Some(program));
-        copied.map_err(|why| {
-            Failure::Refused(format!("the copy failed: {why}; try again, or {by_hand}"))
-        })?;
-        return probe(host)?.map(drop).map_err(|problem| Failure::Refused(problem.in_words(host)));
-    } else {
-        format!("add --install to copy this program to {DESTINATION} there")
+    let system = run(host, "uname -sm", None)?;
+    let advice = match Source::choose(&system, release) {
+        Err(advice) => advice,
+        Ok(source) => {
+            let what = match &source {
+                Source::Own => "this program".into(),
+                Source::Release(place) => {
+                    format!("the program for {system} from {}", masked(place))
+                }
+            };
+            let question = format!("{state}. Copy {what} to {DESTINATION} there?");
+            let can_ask = stdin().is_terminal() && stderr().is_terminal();
+            if may_copy || can_ask && failure::confirm(&question)? {
+                return copy(host, &system, &source);
+            }
+            format!("add --install to copy {what} to {DESTINATION} there")
+        }
     };
     match found {
         Ok(_) => {
@@ -67,6 +74,43 @@ pub(super) fn provide(host: &str, may_copy: bool) -> Result<(), Failure> {
         }
         Err(_) => Err(Failure::Refused(format!("{state}; {advice}"))),
     }
+}
+
+/// Where the program for a box comes from.
+enum Source {
+    Own,
+    /// A directory or a URL.
+    Release(String),
+}
+
+impl Source {
+    /// `system` is the box's, as `uname -sm` prints it. The error is advice.
+    fn choose(system: &str, release: Option<&str>) -> Result<Source, String> {
+        if !system.starts_with("Linux ") {
+            Err(format!("a box must run Linux, and that machine is {system}"))
+        } else if let Some(place) = release {
+            Ok(Source::Release(place.into()))
+        } else if !IS_CLIENT && system == own_system() {
+            Ok(Source::Own)
+        } else {
+            release::remembered().map(Source::Release).ok_or_else(|| {
+                format!("this program cannot serve a box with {system}, so {OTHER_WAYS}")
+            })
+        }
+    }
+}
+
+fn copy(host: &str, system: &str, source: &Source) -> Result<(), Failure> {
+    let program = match source {
+        Source::Own => File::open(std::env::current_exe()?)?,
+        Source::Release(place) => release::program(place, system)?,
+    };
+    let script = format!("size={}; {COPY}", program.metadata()?.len());
+    out::print(&format!("copying leasehold {VERSION} to {DESTINATION} on {host}\n"))?;
+    run(host, &script, Some(program)).map_err(|why| {
+        Failure::Refused(format!("the copy failed: {why}; try again, or {OTHER_WAYS}"))
+    })?;
+    probe(host)?.map(drop).map_err(|problem| Failure::Refused(problem.in_words(host)))
 }
 
 fn probe(host: &str) -> io::Result<Result<Greeting, Problem>> {
@@ -92,7 +136,7 @@ fn spawn_showing<T: Send + 'static>(
 }
 
 /// As `uname -sm` prints it.
-fn system() -> String {
+fn own_system() -> String {
     let name = rustix::system::uname();
     format!("{} {}", name.sysname().to_string_lossy(), name.machine().to_string_lossy())
 }

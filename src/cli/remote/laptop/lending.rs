@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use leasehold::internal::os::sync_file;
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::process::getpgrp;
 use rustix::termios::tcgetpgrp;
@@ -149,7 +150,7 @@ impl Lender {
         let mut receive = || {
             channel.answer(&Ok(()))?;
             channel.receive_file(&mut file)?;
-            rustix::fs::fsync(&file)?;
+            sync_file(&file)?;
             fs::rename(&new, &path)
         };
         receive().inspect_err(|_| drop(fs::remove_file(&new)))

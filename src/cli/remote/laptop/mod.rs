@@ -5,7 +5,8 @@ mod dial;
 mod expectations;
 mod install;
 mod lending;
-mod ssh;
+mod release;
+pub(crate) mod ssh;
 mod tunnel;
 mod unsettled;
 
@@ -70,8 +71,13 @@ pub(crate) async fn run(target: &Target, call: Call<'_>) -> Result<ExitCode, Fai
 }
 
 /// Makes a host ready for `init`, and remembers it for the repository.
-pub(crate) fn adopt(host: &str, repository: &Repository, may_copy: bool) -> Result<(), Failure> {
-    install::provide(host, may_copy)?;
+pub(crate) fn adopt(
+    host: &str,
+    repository: &Repository,
+    may_copy: bool,
+    release: Option<&str>,
+) -> Result<(), Failure> {
+    install::provide(host, may_copy, release)?;
     repository.remember(Some(host))?;
     failure::say(&format!(
         "commands in this repository now go to {host}; `leasehold init --local` undoes that"
@@ -133,16 +139,16 @@ fn display() -> BTreeMap<String, Option<String>> {
     let variable = |name: &str| (name.to_owned(), std::env::var(name).ok());
     let mut variables =
         BTreeMap::from(["TERM", "NO_COLOR", "CLICOLOR_FORCE", "COLUMNS"].map(variable));
+    variables.extend(time_zone().map(|zone| ("TZ".into(), Some(zone))));
+    variables
+}
+
+/// The name of this machine's time zone.
+pub(crate) fn time_zone() -> Option<String> {
     let linked = || {
         let file = std::fs::read_link("/etc/localtime").ok()?;
         Some(file.to_str()?.rsplit_once("zoneinfo/")?.1.to_owned())
     };
     let named = || Some(std::fs::read_to_string("/etc/timezone").ok()?.trim().to_owned());
-    let zone = std::env::var("TZ")
-        .ok()
-        .filter(|it| !it.starts_with([':', '/']))
-        .or_else(linked)
-        .or_else(named);
-    variables.extend(zone.map(|zone| ("TZ".into(), Some(zone))));
-    variables
+    std::env::var("TZ").ok().filter(|it| !it.starts_with([':', '/'])).or_else(linked).or_else(named)
 }

@@ -69,16 +69,27 @@ impl Problem {
 pub(super) fn start(host: &str, script: &str) -> io::Result<Child> {
     // A dead connection must time out first, and both together may take 15 s.
     let timeout = format!("ConnectTimeout={}", if is_connected(host) { 5 } else { 10 });
-    let path = format!("ControlPath={}/{}%C", socket_directory()?.display(), socket_prefix(host));
-    let mut ssh = Command::new("ssh");
-    ssh.args(OPTIONS.into_iter().chain([&*timeout, &path]).flat_map(|option| ["-o", option]));
-    ssh.args(["--", host, &format!("exec /bin/sh -c '{script}'")]);
+    let mut ssh = command(host)?;
+    ssh.args(["-o", &timeout, "--", host, &format!("exec /bin/sh -c '{script}'")]);
     ssh.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     // Ctrl-C is meant for the command on the box, and needs the connection to get there.
     with_terminal_signals_blocked(|| ssh.spawn()).map_err(|error| match error.kind() {
         io::ErrorKind::NotFound => io::Error::other("ssh is not installed, or not in PATH"),
         _ => error,
     })
+}
+
+/// ssh with the options for this host, but not yet its name.
+pub(crate) fn command(host: &str) -> io::Result<Command> {
+    let path = format!("ControlPath={}/{}%C", socket_directory()?.display(), socket_prefix(host));
+    let mut ssh = Command::new("ssh");
+    ssh.args(OPTIONS.into_iter().chain([&*path]).flat_map(|option| ["-o", option]));
+    Ok(ssh)
+}
+
+/// An unused path that is as long as the longest socket of ssh. `%C` has 40 bytes, and ssh adds 17 while it creates the socket.
+pub(crate) fn longest_socket() -> io::Result<PathBuf> {
+    Ok(socket_directory()?.join(format!("{}{:057}", socket_prefix(""), std::process::id())))
 }
 
 /// Whether an earlier command has left a connection, which may have died since.
@@ -91,7 +102,7 @@ fn socket_prefix(host: &str) -> String {
     format!("{:.6}-", digest(host))
 }
 
-/// A private directory with a short path, since that of a socket may have only about 100 bytes.
+/// A private directory with a short path, since that of a socket must have fewer than 104 bytes on macOS.
 fn socket_directory() -> io::Result<PathBuf> {
     let user = getuid().as_raw();
     let path = PathBuf::from(format!("/tmp/leasehold-ssh-{user}"));

@@ -5,6 +5,7 @@ use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::spawn;
 
+use leasehold::internal::os::IS_CLIENT;
 use leasehold::process::peer::is_users_own;
 
 use crate::cli::browser;
@@ -65,8 +66,10 @@ impl Tunnel {
 
     fn redeem(&self, request: &[u8], client: &TcpStream) -> Option<String> {
         let (from, to) = (client.peer_addr().ok()?, client.local_addr().ok()?);
+        // A client cannot identify the process, so it has kept the ticket from other users.
         let is_valid = |(ticket, _): &mut (String, String)| {
-            request.starts_with(format!("GET /open/{ticket} ").as_bytes()) && is_users_own(from, to)
+            request.starts_with(format!("GET /open/{ticket} ").as_bytes())
+                && (IS_CLIENT || is_users_own(from, to))
         };
         let mut ticket = self.ticket.lock().unwrap_or_else(PoisonError::into_inner);
         ticket.take_if(is_valid).map(|(_, link)| link)

@@ -6,7 +6,7 @@ use std::io;
 use std::path::Path;
 
 use leasehold::domain::describe::quoted;
-use leasehold::internal::{MIRRORS_MARK, REBASED};
+use leasehold::internal::{CASE_MARK, MIRRORS_MARK, REBASED};
 use serde::{Deserialize, Serialize};
 
 use super::branches::{Winner, winner};
@@ -160,6 +160,9 @@ impl Checkout {
         if !self.has_repository() {
             create(&git.0, offer.head.as_deref().unwrap_or_default())?;
             fs::write(git.0.with_file_name(MIRRORS_MARK), "")?;
+        }
+        if offer.ignores_case {
+            File::create(git.0.join(".git").join(CASE_MARK))?;
         }
         let old = self.memory().unwrap_or_default();
         let mut memory = old.clone();

@@ -5,10 +5,11 @@ use std::io;
 use std::path::Path;
 
 use leasehold::domain::describe::quoted;
+use leasehold::internal::clash_by_case;
 
 use super::git::{Git, is_id, set, swap};
 use super::{AGREED, Change, HEADS, INCOMING, Offer, References, Step, is_ours, short};
-use super::{files, objects};
+use super::{case, files, objects};
 use crate::cli::args::store::StateOption;
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::input::paths::home;
@@ -39,11 +40,13 @@ pub(crate) fn serve(
     let lock = File::create(repository.common_dir.join("leasehold-lock"))?;
     let _ = lock.lock();
     let (git, mut offer) = (Git(repository.root.clone()), Offer::default());
+    let ignores_case = case::is_ignored(&repository.common_dir);
     loop {
         match channel.receive()? {
             Step::Offer { bases, tips, has_head } => {
                 let made =
                     references(&git, named.base.as_deref(), &bases, &tips).and_then(|offer| {
+                        let offer = Offer { ignores_case, ..offer };
                         match has_head {
                             true => {
                                 with_checkout(offer, &git, &repository.subdirectory, &named.inputs)
@@ -76,7 +79,7 @@ pub(crate) fn serve(
             }
             Step::File(_) => return Err(io::ErrorKind::PermissionDenied.into()),
             Step::Follow { generation, changes } => {
-                let follower = Follower { git: &git, generation: &generation, host };
+                let follower = Follower { git: &git, generation: &generation, host, ignores_case };
                 let warnings = follower.follow(&changes, &mut channel);
                 channel.answer(&warnings)?;
             }
@@ -200,6 +203,7 @@ struct Follower<'a> {
     git: &'a Git,
     generation: &'a str,
     host: &'a str,
+    ignores_case: bool,
 }
 
 impl Follower<'_> {
@@ -215,6 +219,10 @@ impl Follower<'_> {
         }
         let (checked_out, mut warnings) = (self.git.checked_out()?, Vec::new());
         for change in changes {
+            if let Some(other) = self.clash(change)? {
+                warnings.extend(self.keep_apart(change, &other)?);
+                continue;
+            }
             let (name, theirs, why) = match change {
                 Change::Keep { name, theirs } => (name, theirs, "both have new commits".into()),
                 Change::Take { name, old, new } => {
@@ -240,8 +248,38 @@ impl Follower<'_> {
         Ok(warnings)
     }
 
+    /// Another branch whose file this change would overwrite.
+    fn clash(&self, change: &Change) -> io::Result<Option<String>> {
+        let (Change::Take { name, .. } | Change::Keep { name, .. }) = change;
+        if !self.ignores_case || !is_ours(name) {
+            return Ok(None);
+        }
+        let existing = self.git.references(&[HEADS, "refs/leasehold/"])?;
+        Ok(existing.into_keys().find(|other| clash_by_case(name, other)))
+    }
+
+    /// Stores the box's commit under another name, and returns a warning unless the user has merged it.
+    fn keep_apart(&self, change: &Change, other: &str) -> io::Result<Option<String>> {
+        let (Change::Take { name, .. } | Change::Keep { name, .. }) = change;
+        let Some(theirs) = change.fetched() else { return Ok(None) };
+        let incoming = case::incoming(name);
+        self.git.update(&set(&incoming, Some(theirs)))?;
+        Ok((!self.git.is_ancestor(theirs, "HEAD")).then(|| {
+            format!(
+                "this disk ignores case, so it cannot have {} beside {}; `git merge {}` takes the work of {}",
+                short(name),
+                short(other),
+                quoted(short(&incoming)),
+                short(name)
+            )
+        }))
+    }
+
     fn take(&self, name: &str, old: &Option<String>, new: &Option<String>) -> io::Result<()> {
         let mut commands = set(&incoming(name), None);
+        if self.ignores_case {
+            commands += &set(&case::incoming(name), None);
+        }
         if is_ours(name) {
             commands += &set(&format!("{AGREED}{}/{name}", self.generation), new.as_ref());
         }

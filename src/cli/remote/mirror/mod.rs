@@ -6,6 +6,7 @@
 //! that has moved on both, and leave it alone.
 
 mod branches;
+mod case;
 pub(super) mod checkout;
 pub(super) mod clone;
 mod files;
@@ -70,6 +71,8 @@ struct Offer {
     notes: References,
     /// For each branch, the box's commits that it had before a rebase.
     rebased: BTreeMap<String, Vec<String>>,
+    /// Whether two references that differ only in case would share a file, as on macOS.
+    ignores_case: bool,
     /// The git identity. It and the following fields are set only if the box checks out `HEAD`.
     identity: Option<(String, String)>,
     excludes: String,

@@ -12,7 +12,6 @@ use std::fs::File;
 use std::io::{self, BufReader, Cursor, Read, Write};
 use std::net::Shutdown;
 use std::os::fd::AsFd;
-use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixListener, UnixStream};
 use std::path::PathBuf;
 use std::thread::spawn;
@@ -20,7 +19,7 @@ use std::thread::spawn;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use leasehold::domain::build::Build;
-use rustix::net::sockopt::socket_peercred;
+use leasehold::internal::os::{address_without_file, peer_of};
 use rustix::process::{getuid, setsid};
 
 use crate::cli::input::paths::home;
@@ -76,13 +75,13 @@ fn public_name(id: &str) -> String {
 }
 
 fn address(id: &str) -> io::Result<SocketAddr> {
-    SocketAddr::from_abstract_name(public_name(id))
+    address_without_file(public_name(id))
 }
 
 /// Connects to the relay of a session, if that is still running.
 fn visit(id: &str) -> Option<UnixStream> {
     let stream = UnixStream::connect_addr(&address(id).ok()?).ok()?;
-    (socket_peercred(&stream).ok()?.uid == getuid()).then_some(stream)
+    (peer_of(&stream).ok()?.user == getuid()).then_some(stream)
 }
 
 /// The box's directory for its laptops. It does not depend on the login shell, which most commands do not start.

@@ -6,8 +6,8 @@ use std::os::fd::OwnedFd;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use leasehold::internal::os::pseudo_terminal;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::pty::{OpenptFlags, ioctl_tiocgptpeer, openpt, unlockpt};
 use rustix::termios::{OptionalActions, Winsize, tcgetattr, tcsetattr, tcsetwinsize};
 
 use crate::cli::link::Channel;
@@ -62,10 +62,7 @@ fn file(end: impl Into<OwnedFd>) -> File {
 
 /// Opens a pseudo-terminal in raw mode, since the laptop's terminal translates line ends. Returns the master and the slave.
 fn terminal((rows, columns): (u16, u16)) -> io::Result<(File, File)> {
-    let flags = OpenptFlags::RDWR | OpenptFlags::NOCTTY | OpenptFlags::CLOEXEC;
-    let master = file(openpt(flags)?);
-    unlockpt(&master)?;
-    let slave = file(ioctl_tiocgptpeer(&master, flags)?);
+    let (master, slave) = pseudo_terminal()?;
     let mut modes = tcgetattr(&slave)?;
     modes.make_raw();
     tcsetattr(&slave, OptionalActions::Now, &modes)?;

@@ -7,6 +7,7 @@ use super::backup::BackupLocks;
 use super::{LockDir, id_lock};
 use crate::domain::fnv::fnv;
 use crate::process::BootTime;
+use crate::process::os::RangeLock;
 
 /// Tickets lie behind the bytes of ids.
 const TICKETS: i64 = 1 << 62;
@@ -47,7 +48,7 @@ impl ByteLocks {
 
     /// Whether a process holds the lock alone.
     pub fn is_held_alone(&self, name: &str) -> io::Result<bool> {
-        Ok(id_lock::conflicts(self.0.as_fd(), libc::F_RDLCK, id_lock::byte_of(name), 1)?
+        Ok(id_lock::conflicts(self.0.as_fd(), RangeLock::Shared, id_lock::byte_of(name), 1)?
             || self.1.is_held_alone(name))
     }
 
@@ -61,7 +62,12 @@ impl ByteLocks {
 
     /// Whether a line has a ticket from before this Unix time.
     pub fn has_earlier_ticket(&self, line: &str, before: f64) -> io::Result<bool> {
-        id_lock::conflicts(self.0.as_fd(), libc::F_WRLCK, start_of(line, period()), place(before))
+        id_lock::conflicts(
+            self.0.as_fd(),
+            RangeLock::Exclusive,
+            start_of(line, period()),
+            place(before),
+        )
     }
 
     /// The descriptors that hold the locks.

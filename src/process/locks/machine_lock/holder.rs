@@ -6,13 +6,12 @@
 
 use std::ffi::OsStr;
 use std::fmt;
-use std::fs;
 use std::os::fd::AsFd;
 
 use rustix::fs::fstat;
 
-use crate::process::children::processes;
-use crate::process::locks::lock_table::LockTable;
+use crate::process::os::lock_table::LockTable;
+use crate::process::os::procfs::{name_of, open_files_of, processes};
 
 /// A process that holds a lock. Other processes may share the lock.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,44 +44,11 @@ pub(crate) fn find(file: impl AsFd, name: &str, known: Option<&Holder>) -> Optio
 }
 
 /// Whether a process holds the lock. Nothing if the process cannot be examined.
-///
-/// This compares only the names of open files. A call on the files themselves could hang on a dead network mount.
 fn holds(pid: i32, name: &str, inode: u64) -> Option<bool> {
-    let descriptors = fs::read_dir(format!("/proc/{pid}/fd")).ok()?.flatten();
-    let mut candidates = descriptors.filter(|entry| {
-        fs::read_link(entry.path()).is_ok_and(|link| link.file_name() == Some(OsStr::new(name)))
-    });
-    Some(candidates.any(|entry| {
-        let path = format!("/proc/{pid}/fdinfo/{}", entry.file_name().to_string_lossy());
-        fs::read_to_string(path).is_ok_and(|info| shows_lock(&info, inode))
-    }))
-}
-
-fn shows_lock(info: &str, inode: u64) -> bool {
-    let file = format!(":{inode}");
-    info.lines().filter_map(|line| line.strip_prefix("lock:")).any(|lock| {
-        let mut fields = lock.split_ascii_whitespace();
-        fields.any(|field| field == "FLOCK") && fields.any(|field| field.ends_with(&file))
-    })
+    let mut files = open_files_of(pid).ok()?;
+    Some(files.any(|file| file.path.file_name() == Some(OsStr::new(name)) && file.has_lock(inode)))
 }
 
 fn of(pid: i32) -> Option<Holder> {
-    let name = fs::read(format!("/proc/{pid}/comm")).ok()?;
-    Some(Holder { pid, name: String::from_utf8_lossy(&name).trim_end().to_owned() })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn fdinfo_shows_the_lock() {
-        let info = "pos:\t0\nflags:\t0100001\nmnt_id:\t27\nino:\t77\n";
-        let lock = "lock:\t1: FLOCK  ADVISORY  WRITE 27526 fe:00:77 0 EOF\n";
-        assert!(!shows_lock(info, 77));
-        assert!(shows_lock(&format!("{info}{lock}"), 77));
-        assert!(!shows_lock(&format!("{info}{lock}"), 7));
-        let other = lock.replace("FLOCK", "POSIX");
-        assert!(!shows_lock(&format!("{info}{other}"), 77));
-    }
+    Some(Holder { pid, name: name_of(pid)? })
 }

@@ -6,7 +6,7 @@ use std::os::unix::net::UnixStream;
 use std::sync::Arc;
 use std::thread::spawn;
 
-use rustix::net::sockopt::socket_peercred;
+use leasehold::internal::os::peer_of;
 use rustix::process::{Signal, getuid};
 
 use super::{Session, abandon};
@@ -21,8 +21,8 @@ pub(super) fn receive(
     link: &Link,
     session: Option<Arc<Session>>,
 ) -> io::Result<()> {
-    let peer = socket_peercred(&visitor)?;
-    if peer.uid != getuid() {
+    let peer = peer_of(&visitor)?;
+    if peer.user != getuid() {
         return Ok(());
     }
     match (visitor.receive()?, session) {
@@ -33,7 +33,7 @@ pub(super) fn receive(
         }
         (Hello::Settle(given), session) if given == id => abandon(session.as_ref()),
         // A task of the same user must not reach the laptop.
-        (Hello::Ask(ask), Some(session)) if session.state().child == Some(peer.pid) => {
+        (Hello::Ask(ask), Some(session)) if session.state().child == Some(peer.process) => {
             session.pass_on(&ask, visitor)?;
         }
         _ => {}

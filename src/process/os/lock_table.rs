@@ -10,7 +10,7 @@ use std::path::Path;
 
 use rustix::fs::OFlags;
 
-use crate::process::disk::found;
+use super::procfs::mounts;
 
 /// How often the list is read again if it did not come in one piece.
 const READS: usize = 4;
@@ -30,7 +30,7 @@ impl LockTable {
     /// # Errors
     /// When `/proc` does not show locks or mounts.
     pub fn read() -> io::Result<Self> {
-        let mounts = fs::read_to_string("/proc/self/mountinfo")?;
+        let mounts = mounts()?;
         let mut locks = String::new();
         for _ in 0..READS {
             if read_locks(&mut locks)? {
@@ -48,8 +48,10 @@ impl LockTable {
         let mut options = OpenOptions::new();
         let flags = OFlags::NOFOLLOW | OFlags::NONBLOCK;
         options.read(true).custom_flags(flags.bits().cast_signed());
-        let Some(file) = found(options.open(path))? else { return Ok(None) };
-        self.taker(file)
+        match options.open(path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            file => self.taker(file?),
+        }
     }
 
     /// Returns a process that took a shared or exclusive `flock` on the open file.

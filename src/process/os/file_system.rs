@@ -1,10 +1,10 @@
 //! Recognizes network file systems, where locks and shared memory are unreliable.
 
-use std::fs;
-use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use rustix::fs::{major, minor, statfs};
+use rustix::fs::{major, minor, stat, statfs};
+
+use super::procfs::mounts;
 
 /// The type numbers of `statfs`.
 const NETWORK: [(u32, &str); 15] = [
@@ -36,8 +36,8 @@ pub fn network_name(path: &Path) -> Option<&'static str> {
     if kind != FUSE {
         return name_of(kind);
     }
-    let device = fs::metadata(place).ok()?.dev();
-    let mounts = fs::read_to_string("/proc/self/mountinfo").ok()?;
+    let device = stat(place).ok()?.st_dev;
+    let mounts = mounts().ok()?;
     name_of_fuse(&mounts, &format!("{}:{}", major(device), minor(device)))
 }
 

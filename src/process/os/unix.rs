@@ -1,21 +1,17 @@
-//! System calls without a safe wrapper, for guardians, runners and probers.
+//! Calls that every Unix has, but that lack a safe wrapper. They are for guardians, runners and probers.
 //!
 //! These processes have only one thread, and most functions here rely on that.
 
 use std::ffi::{CStr, CString, OsStr, c_char, c_int};
 use std::io;
 use std::mem::MaybeUninit;
-use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd, RawFd};
+use std::os::fd::{AsRawFd, OwnedFd, RawFd};
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 
 use rustix::fs::{Mode, OFlags};
 use rustix::io::{Errno, fcntl_dupfd_cloexec};
-use rustix::process::Pid;
-
-const HIGHEST_SIGNAL: c_int = 64;
-/// The length of the kernel's set of signals.
-const SIGNAL_SET_BYTES: usize = HIGHEST_SIGNAL as usize / 8;
+use rustix::process::{Pid, Signal};
 
 /// Forks this process, which must have only one thread. Returns the id of the new process, and nothing in the new
 /// process.
@@ -24,32 +20,6 @@ pub(crate) fn fork() -> Result<Option<Pid>, Errno> {
     // SAFETY: this process has one thread, so no lock is held by a thread that the copy lacks.
     let pid = unsafe { libc::fork() };
     if pid < 0 { Err(last_errno()) } else { Ok(Pid::from_raw(pid)) }
-}
-
-/// The kernel's `struct clone_args`.
-#[derive(Default)]
-#[repr(C)]
-struct CloneArgs {
-    flags: u64,
-    _ids: [u64; 3],
-    exit_signal: u64,
-    _stack_and_threads: [u64; 5],
-    cgroup: u64,
-}
-
-/// As [`fork`], but the new process begins in the cgroup whose directory is given.
-pub(crate) fn fork_into(cgroup: BorrowedFd<'_>) -> Result<Option<Pid>, Errno> {
-    const CLONE_INTO_CGROUP: u64 = 1 << 33;
-    let args = CloneArgs {
-        flags: CLONE_INTO_CGROUP,
-        exit_signal: libc::SIGCHLD as u64,
-        cgroup: cgroup.as_raw_fd().unsigned_abs().into(),
-        ..CloneArgs::default()
-    };
-    #[expect(unsafe_code, reason = "there is no safe fork")]
-    // SAFETY: as for `fork`. The new process has a copy of the memory, so it goes on here with its own stack.
-    let pid = unsafe { libc::syscall(libc::SYS_clone3, &raw const args, size_of_val(&args)) };
-    if pid < 0 { Err(last_errno()) } else { Ok(Pid::from_raw(pid as i32)) }
 }
 
 /// A null-terminated list of strings for `execve`.
@@ -90,9 +60,7 @@ pub(crate) fn exit(code: c_int) -> ! {
 /// Resets every signal to its default action and blocks it. Blocked signals are not lost. KILL and
 /// STOP cannot be blocked.
 pub(crate) fn hold_back_signals() {
-    for signal in 1..=HIGHEST_SIGNAL {
-        set_action(signal, libc::SIG_DFL);
-    }
+    super::reset_signal_actions();
     set_mask(true);
 }
 
@@ -108,17 +76,10 @@ pub(crate) fn keep_children() {
 
 /// `action` is `SIG_DFL` or `SIG_IGN`.
 fn set_action(signal: c_int, action: libc::sighandler_t) {
-    // The kernel's `struct sigaction`, without flags and mask.
-    let action = [action as u64, 0, 0, 0, 0, 0, 0, 0];
     #[expect(unsafe_code, reason = "there is no safe way to reset or ignore a signal")]
-    // SAFETY: this installs no handler. The kernel reads less than the buffer holds, and writes
-    // nothing. For KILL and STOP the call fails and changes nothing.
-    //
-    // The C library's `sigaction` refuses two signals that its `posix_spawn` leaves ignored. So
-    // this uses the system call.
+    // SAFETY: this installs no handler.
     unsafe {
-        let none = std::ptr::null_mut::<u64>();
-        libc::syscall(libc::SYS_rt_sigaction, signal, action.as_ptr(), none, SIGNAL_SET_BYTES);
+        libc::signal(signal, action);
     }
 }
 
@@ -143,79 +104,50 @@ fn set_mask(full: bool) {
 
 /// Returns a descriptor that becomes readable when a child changes its state.
 pub(crate) fn child_signals() -> Result<OwnedFd, Errno> {
-    signals(&[libc::SIGCHLD])
+    super::signal_events(&[Signal::CHILD])
 }
 
 /// Returns a descriptor that becomes readable at a signal that asks this process to end.
 pub(crate) fn end_signals() -> Result<OwnedFd, Errno> {
-    signals(&[libc::SIGTERM, libc::SIGINT, libc::SIGHUP, libc::SIGQUIT])
+    super::signal_events(&[Signal::TERM, Signal::INT, Signal::HUP, Signal::QUIT])
 }
 
 /// Returns a descriptor that becomes readable at the signals of a shutdown or a logout.
 pub(crate) fn shutdown_signals() -> Result<OwnedFd, Errno> {
-    signals(&[libc::SIGTERM, libc::SIGHUP])
-}
-
-fn signals(numbers: &[c_int]) -> Result<OwnedFd, Errno> {
-    let mut set = MaybeUninit::uninit();
-    #[expect(unsafe_code, reason = "there is no safe signalfd")]
-    // SAFETY: the set is initialised before it is read.
-    let fd = unsafe {
-        libc::sigemptyset(set.as_mut_ptr());
-        for number in numbers {
-            libc::sigaddset(set.as_mut_ptr(), *number);
-        }
-        libc::signalfd(-1, set.as_ptr(), libc::SFD_NONBLOCK | libc::SFD_CLOEXEC)
-    };
-    if fd < 0 {
-        return Err(last_errno());
-    }
-    #[expect(unsafe_code, reason = "the kernel returns plain numbers")]
-    // SAFETY: the descriptor is new, and nothing else owns it.
-    let owned = unsafe { OwnedFd::from_raw_fd(fd) };
-    Ok(owned)
+    super::signal_events(&[Signal::TERM, Signal::HUP])
 }
 
 /// Closes every descriptor but standard input, output and error.
 pub(crate) fn close_all_others() {
-    close_range(0);
+    close_range(false);
 }
 
 /// Marks every descriptor but standard input, output and error as close-on-exec.
 pub(crate) fn hide_all_others() {
-    close_range(libc::CLOSE_RANGE_CLOEXEC as c_int);
+    close_range(true);
 }
 
 /// Whether the kernel supports `close_range`.
 pub(crate) fn has_close_range() -> bool {
     // No descriptor has the highest possible number, so this touches none.
-    close_from(libc::c_uint::MAX, libc::CLOSE_RANGE_CLOEXEC as c_int)
+    super::close_from(u32::MAX, true)
 }
 
-/// Returns false if the kernel refuses.
-fn close_from(first: libc::c_uint, flags: c_int) -> bool {
-    #[expect(unsafe_code, reason = "there is no safe way to close what one does not own")]
-    // SAFETY: closing happens before any value owns a descriptor. Marking closes none.
-    unsafe {
-        libc::syscall(libc::SYS_close_range, first, libc::c_uint::MAX, flags) == 0
-    }
-}
-
-fn close_range(flags: c_int) {
-    if close_from(3, flags) {
+fn close_range(at_exec: bool) {
+    if super::close_from(3, at_exec) {
         return;
     }
     // Linux before 5.9 lacks the call, and Linux before 5.11 the flag.
     let limit = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;
     let limit = limit.unwrap_or(65_536).min(65_536);
     for fd in 3..i32::try_from(limit).unwrap_or(65_536) {
-        #[expect(unsafe_code, reason = "as above")]
-        // SAFETY: as above. A call with a number that is not open does nothing.
+        #[expect(unsafe_code, reason = "there is no safe way to close what one does not own")]
+        // SAFETY: closing happens before any value owns a descriptor. A call with a number that is not open does nothing.
         unsafe {
-            if flags == 0 {
-                libc::close(fd);
-            } else {
+            if at_exec {
                 libc::fcntl(fd, libc::F_SETFD, libc::FD_CLOEXEC);
+            } else {
+                libc::close(fd);
             }
         }
     }
@@ -298,20 +230,6 @@ pub(crate) fn reap_counting(child: Pid, used: &mut Used) -> Result<Option<ExitSt
     Ok(Some(status))
 }
 
-/// Returns the I/O priority and the scheduling attributes of this process, as the kernel encodes them.
-pub(crate) fn scheduling() -> (libc::c_long, [u64; 7]) {
-    const IOPRIO_WHO_PROCESS: c_int = 1;
-    let mut attributes = [0_u64; 7];
-    #[expect(unsafe_code, reason = "neither call has a safe wrapper")]
-    // SAFETY: the kernel writes at most the given size. The second call takes only numbers.
-    let io_priority = unsafe {
-        let size = size_of_val(&attributes);
-        libc::syscall(libc::SYS_sched_getattr, 0, attributes.as_mut_ptr(), size, 0);
-        libc::syscall(libc::SYS_ioprio_get, IOPRIO_WHO_PROCESS, 0)
-    };
-    (io_priority, attributes)
-}
-
-fn last_errno() -> Errno {
+pub(super) fn last_errno() -> Errno {
     Errno::from_io_error(&io::Error::last_os_error()).unwrap_or(Errno::IO)
 }

@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{Access, access, getxattr, statfs};
 
+use super::procfs::{mounts, own_cgroups};
+
 /// The attributes by which a service manager such as systemd marks a delegated cgroup.
 const DELEGATED: [&str; 2] = ["user.delegate", "trusted.delegate"];
 
@@ -33,8 +35,8 @@ impl Version {
 
 /// The memory cgroup of this process.
 pub(crate) fn memory_cgroup() -> Option<(PathBuf, Version)> {
-    let mounts = read_to_string("/proc/self/mountinfo").ok()?;
-    let cgroups = read_to_string("/proc/self/cgroup").ok()?;
+    let mounts = mounts().ok()?;
+    let cgroups = own_cgroups();
     let found = |version| Some((path_in(&mounts, &cgroups, version)?, version));
     found(Version::One).or_else(|| found(Version::Two))
 }
@@ -62,10 +64,7 @@ pub fn delegated() -> Option<PathBuf> {
 
 /// As [`delegated`], for another process of this user.
 pub fn delegated_to(process: &str) -> Option<PathBuf> {
-    let own = own_path(
-        &read_to_string("/proc/self/mountinfo").ok()?,
-        &read_to_string(format!("/proc/{process}/cgroup")).ok()?,
-    )?;
+    let own = own_path(&mounts().ok()?, &read_to_string(format!("/proc/{process}/cgroup")).ok()?)?;
     let own = if own.ends_with(WORKER_SUBGROUP) { own.parent()?.to_owned() } else { own };
     let managed = Path::new("/run/systemd/system").exists();
     let may = is_cgroup(&own)

@@ -6,14 +6,13 @@
 //! A guardian stays only after a short task that left no process, since a new guardian would cost more than such a task. The next
 //! task still gets its own process, session, cgroup and directories.
 
+use std::ffi::c_int;
 use std::os::fd::OwnedFd;
 
 use rustix::fs::{Mode, OFlags, open};
 use rustix::io::pread;
 use rustix::process::{Resource, Rlimit, getrlimit};
 use rustix::thread::{CpuSet, current_timer_slack, sched_getaffinity};
-
-use crate::process::sys;
 
 const RESOURCES: [Resource; 16] = [
     Resource::Cpu,
@@ -84,10 +83,24 @@ impl Settings {
         }
         Some(Settings {
             limits: RESOURCES.map(getrlimit),
-            scheduling: sys::scheduling(),
+            scheduling: scheduling(),
             processors: sched_getaffinity(None).ok()?,
             timer_slack: current_timer_slack().ok()?,
             texts,
         })
     }
+}
+
+/// Returns the I/O priority and the scheduling attributes of this process, as the kernel encodes them.
+fn scheduling() -> (libc::c_long, [u64; 7]) {
+    const IOPRIO_WHO_PROCESS: c_int = 1;
+    let mut attributes = [0_u64; 7];
+    #[expect(unsafe_code, reason = "neither call has a safe wrapper")]
+    // SAFETY: the kernel writes at most the given size. The second call takes only numbers.
+    let io_priority = unsafe {
+        let size = size_of_val(&attributes);
+        libc::syscall(libc::SYS_sched_getattr, 0, attributes.as_mut_ptr(), size, 0);
+        libc::syscall(libc::SYS_ioprio_get, IOPRIO_WHO_PROCESS, 0)
+    };
+    (io_priority, attributes)
 }

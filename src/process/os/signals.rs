@@ -18,8 +18,8 @@ pub fn is_ignored(signal: Signal) -> bool {
 /// Resets SIGCHLD and unblocks all signals. If SIGCHLD is ignored, exit statuses are lost, and children inherit blocked signals.
 /// Call it before starting any thread. The library never calls it, since an embedding program manages its own signals.
 pub fn reset_inherited() {
-    super::sys::keep_children();
-    super::sys::let_signals_through();
+    super::unix::keep_children();
+    super::unix::let_signals_through();
 }
 
 /// Calls `spawn` with SIGTERM and SIGHUP blocked in this thread. The child inherits that, so it can finish during a shutdown.
