@@ -20,6 +20,9 @@ The hosts are those of tests/hosts/team.py, but each also has a loopback of its 
 ~/.ssh/config leads through the link to the box's sshd. As on Debian, the box's ~/.bashrc is read only by
 interactive shells. `on outside` runs as root in /run/team, where `hosts/` has both homes and `sshd.log`.
 
+CLIENT may name a program that was built with LEASEHOLD_CLIENT_ONLY=1. The laptop then has that one, and resembles a
+Mac: it lacks /proc and the calls in like_macos.py, and its TMPDIR is long and leads through a link.
+
 All files are in memory. TEAM names the pair, so that several can be up at once.
 """
 
@@ -43,6 +46,9 @@ LAPTOP_NETWORK = "/run/netns/laptop"
 SSHD, LINK = ("127.0.0.1", 22), ("127.0.0.1", 2222)
 SSHD_LOG = ROOT / "sshd.log"
 CONTROL = ROOT / "link"
+CLIENT = os.environ.get("CLIENT")
+CLIENT_TMPDIR = f"/var/tmp/folders/zz/{'x' * 30}/T/"
+LIKE_MACOS = ("/usr/bin/python3", "-IS", "-c", Path(__file__).with_name("like_macos.py").read_text())
 
 SSHD_CONFIGURATION = """\
 ListenAddress 127.0.0.1
@@ -99,6 +105,22 @@ class Laptop(Host):
 
     def enter(self):
         return [*super().enter(), f"--net={LAPTOP_NETWORK}"]
+
+    def variables(self):
+        return super().variables() | ({"TMPDIR": CLIENT_TMPDIR} if CLIENT else {})
+
+    def command(self, *words):
+        command = super().command(*words)
+        if CLIENT:
+            start = command.index("env")
+            command[start:start] = LIKE_MACOS
+        return command
+
+    def resemble_macos(self):
+        # macOS has /dev/fd, which on Linux leads through /proc.
+        hide = "mount -t tmpfs tmpfs /proc && mkdir /proc/self && ln -s /run/proc/self/fd /proc/self"
+        run(*self.enter(), "sh", "-c", hide)
+        self.run(f"cd /var/tmp && mkdir private && ln -s private folders && mkdir -p {CLIENT_TMPDIR}")
 
 
 LAPTOP, BOX = Laptop("laptop", "alice", 61001), Host("box", "bob", 61002)
@@ -167,13 +189,15 @@ class Pair:
         # The namespace outside the hosts is the box's network, with sshd and the model.
         run("sh", "-c", "ip netns add laptop && ip -n laptop link set lo up")
         for host in HOSTS.values():
-            host.install(binary)
+            host.install(CLIENT if CLIENT and host is LAPTOP else binary)
         BOX.write(".profile", PROFILE)
         BOX.write(".bashrc", BASHRC)
         if has_agents:
             start_agents()
         for host in HOSTS.values():
             host.boot()
+        if CLIENT:
+            LAPTOP.resemble_macos()
         BOX.run(f"mkdir -p .local/bin && ln -s {PROGRAM} .local/bin")
         configure_ssh(sshd_settings)
         start_sshd()

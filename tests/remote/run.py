@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Runs the tests of `--remote`, each with its own laptop and box. Needs root. `.ci/remote` calls this."""
+"""Runs the tests of `--remote`, each with its own laptop and box. Needs root. `.ci/remote` calls this.
+
+With CLIENT, which pair.py describes, the tests of a queue on the laptop give way to those of test_client.py.
+"""
 
 import argparse
 import os
@@ -19,6 +22,11 @@ TIMEOUT = 600
 def flatten(suite):
     for test in suite:
         yield from flatten(test) if isinstance(test, unittest.TestSuite) else [test]
+
+
+def fits_laptop(test):
+    method = getattr(test, test.id().rpartition(".")[2])
+    return getattr(method, "needs_client", getattr(test, "needs_client", None)) in (None, bool(pair.CLIENT))
 
 
 def run_inside(binary, name):
@@ -56,6 +64,7 @@ def main():
     loader.testNamePatterns = options.k and [f"*{text}*" for text in options.k]
     found = flatten(loader.discover(str(Path(__file__).parent)))
     tests = [test for test in found if options.agents or not getattr(test, "has_agents", False)]
+    tests = [test for test in tests if fits_laptop(test)]
     if loader.errors or not tests:
         sys.exit("\n".join(loader.errors) or "no test matches")
     tests.sort(key=lambda test: not test.is_long)

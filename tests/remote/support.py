@@ -6,6 +6,7 @@ import os
 import random
 import struct
 import subprocess
+import sys
 import tempfile
 import termios
 import threading
@@ -14,7 +15,10 @@ import unittest
 from contextlib import suppress
 from pathlib import Path
 
-from pair import BOX, LAPTOP, SSHD_LOG, Pair, team
+from pair import BOX, LAPTOP, PROGRAM, SSHD_LOG, Pair, team
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "systems"))
+import mock_release
 
 STATE = ".local/state/leasehold"
 CHECKOUTS = ".local/share/leasehold/checkouts"
@@ -26,10 +30,18 @@ HOLD = "until test -e ~/released; do sleep 0.05; done"
 # It signs in with the link in its argument, and prints the page that the answer leads to.
 BROWSER = r"""#!/bin/sh -e
 get() { curl -fsSL --anyauth --cookie ~/cookies --cookie-jar ~/cookies "$1"; }
-page=$(get "$1" | sed -n 's/.*url=\([^"]*\)".*/\1/p')
+refresh() { sed -n 's/.*url=\([^"]*\)".*/\1/p'; }
+case $1 in /*) set -- "$(refresh <"$1")" ;; esac
+page=$(get "$1" | refresh)
 get "$(echo "$1" | cut -d / -f 1-3)$page" >~/page.new
 mv ~/page.new ~/page
 """
+
+
+def needs_local_queue(test):
+    """Marks a test that a client cannot run."""
+    test.needs_client = False
+    return test
 
 
 def with_variables(variables):
@@ -112,6 +124,13 @@ def work(name, line, *options):
 def browse(link):
     LAPTOP.write("browser", BROWSER, 0o755)
     return LAPTOP.output(f"~/browser {link} && cat ~/page")
+
+
+def create_release(*targets):
+    """Puts a release on the laptop, whose programs only pass on to the tested one. Returns its directory there."""
+    version = LAPTOP.output("leasehold --version").split()[1]
+    mock_release.create(LAPTOP.home / "release", version, targets, f'exec {PROGRAM} "$@"')
+    return "/home/alice/release"
 
 
 def install_idle_claude():

@@ -6,7 +6,7 @@ import sqlite3
 import subprocess
 from contextlib import closing
 
-from pair import BOX, LAPTOP, set_login_shell
+from pair import BOX, CLIENT, LAPTOP, set_login_shell
 from support import (
     APP,
     BANNER,
@@ -318,15 +318,17 @@ class TerminalTest(RemoteTest):
 
     def test_watch_is_live_until_q_or_ctrl_c(self):
         for name, key in ("quit-key", "q"), ("ctrl-key", "\x03"):
-            local = Terminal("--local", "--watch")
             terminal = Terminal("--watch")
             terminal.until_printed("\x1b[")
             leasehold("add", "--name", name, "true")
             terminal.until_printed(name)
-            local.until_printed("\x1b[")
-            local.press(key)
             terminal.press(key)
-            terminal.ends(local.ends(0, 130))
+            code = terminal.ends(0, 130)
+            if not CLIENT:
+                local = Terminal("--local", "--watch")
+                local.until_printed("\x1b[")
+                local.press(key)
+                local.ends(code)
 
     def test_ctrl_c_ends_a_wait_with_5_and_leaves_the_task_running(self):
         leasehold("add", "--name", "held", HOLD)

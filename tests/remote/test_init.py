@@ -2,7 +2,7 @@
 
 import json
 
-from pair import BOX, LAPTOP, PROGRAM, team
+from pair import BOX, CLIENT, LAPTOP, PROGRAM, team
 from support import (
     APP,
     BANNER,
@@ -12,11 +12,13 @@ from support import (
     RemoteTest,
     Terminal,
     checkouts,
+    create_release,
     git,
     in_checkout,
     install_idle_claude,
     leasehold,
     names,
+    needs_local_queue,
     output,
     tip,
 )
@@ -73,7 +75,7 @@ class InitTest(PairTest):
 
     def test_init_remembers_no_host_that_does_not_exist(self):
         self.assertIn("nowhere", leasehold("init", "--remote", "nowhere", code=1).stderr)
-        self.assertNotIn("queue on", leasehold("add", "true").stderr)
+        self.assertNotIn("queue on", leasehold("add", "true", code=1 if CLIENT else 0).stderr)
 
     def test_a_host_is_never_read_as_an_option(self):
         LAPTOP.write(".local/bin/ssh", "#!/bin/sh\ntouch ~/started\n", 0o755)
@@ -90,6 +92,8 @@ class ProgramTest(PairTest):
     def setUp(self):
         super().setUp()
         (BOX.home / INSTALLED).unlink()
+        if CLIENT:
+            LAPTOP.write(".local/share/leasehold/release", create_release("x86_64-unknown-linux-musl"))
 
     def assert_found_in(self, directory):
         BOX.run(f"mkdir -p {directory} && ln -s {PROGRAM} {directory}")
@@ -98,7 +102,7 @@ class ProgramTest(PairTest):
         self.assertFalse((BOX.home / INSTALLED).exists())
 
     def assert_copied(self):
-        BOX.run("cmp", PROGRAM, INSTALLED)
+        BOX.run(f"grep linux-musl {INSTALLED}" if CLIENT else f"cmp {PROGRAM} {INSTALLED}")
         self.assertEqual(output("--", "uname", "-n"), "box\n")
 
     def test_it_is_found_where_cargo_installs_it(self):
@@ -130,6 +134,46 @@ class ProgramTest(PairTest):
         self.assert_copied()
 
 
+class ReleaseTest(PairTest):
+    """The box has another processor than the laptop."""
+
+    sshd_settings = ProgramTest.sshd_settings
+
+    def setUp(self):
+        super().setUp()
+        BOX.write(INSTALLED, OLD_PROGRAM, 0o755)
+        self.pretend("Linux aarch64")
+        self.release = create_release("x86_64-unknown-linux-musl", "aarch64-unknown-linux-musl")
+
+    def pretend(self, system):
+        script = f'#!/bin/sh\n[ "$1" = -sm ] && exec echo {system}\nexec /bin/uname "$@"\n'
+        BOX.write("from-sshd/uname", script, 0o755)
+
+    def assert_refused(self, words, *options):
+        self.assertIn(words, self.init(*options, code=1).stderr)
+        self.assertEqual((BOX.home / INSTALLED).read_text(), OLD_PROGRAM)
+
+    def test_the_box_gets_the_program_that_fits_from_a_url(self):
+        server = f"python3 -m http.server --bind 127.0.0.1 --directory {self.release} 8000"
+        team.spawn(*LAPTOP.command(server), log=team.ROOT / "http.log")
+        team.until(lambda: LAPTOP.output("ss -Hltn sport = 8000"))
+        self.init("--install", "--release", "http://127.0.0.1:8000/")
+        self.assertIn("aarch64-unknown-linux-musl", (BOX.home / INSTALLED).read_text())
+        self.assertEqual(output("--", "uname", "-n"), "box\n")
+
+    def test_the_old_program_stays_unless_a_sound_one_fits(self):
+        self.assert_refused("--release", "--install")
+        self.assert_refused("--install", "--release", self.release)
+        given = ("--install", "--release", self.release)
+        [archive] = (LAPTOP.home / "release").glob("*aarch64*")
+        archive.write_bytes(archive.read_bytes() + b"\0")
+        self.assert_refused("does not match its checksum", *given)
+        self.pretend("Linux riscv64")
+        self.assert_refused("no leasehold for Linux riscv64", *given)
+        self.pretend("Darwin arm64")
+        self.assert_refused("must run Linux", *given)
+
+
 class ChoiceTest(RemoteTest):
     def local_names(self, *options, **more):
         listed = leasehold("list", "--json", *options, **more)
@@ -140,16 +184,19 @@ class ChoiceTest(RemoteTest):
         self.assertIn("--install", leasehold("add", "true", code=1).stderr)
         self.assert_no_local_queue()
 
+    @needs_local_queue
     def test_local_applies_to_one_command(self):
         self.assertNotIn(BANNER, leasehold("--local", "add", "--name", "before", "true").stderr)
         self.assertNotIn(BANNER, leasehold("add", "--local", "--name", "after", "true").stderr)
         leasehold("add", "--name", "there", "true")
         self.assertEqual((self.local_names("--local"), names()), (["after", "before"], ["there"]))
 
+    @needs_local_queue
     def test_a_local_worker_can_start_beside_the_box(self):
         leasehold("--local", "start")
         self.assertEqual(leasehold("add", "--local", "--follow", "uname -n").stdout, "laptop\n")
 
+    @needs_local_queue
     def test_init_local_forgets_the_host_and_remote_applies_to_one_command(self):
         leasehold("init", "--local", "--no-try")
         self.assertIn(BANNER, leasehold("--remote", "box", "add", "--name", "before", "true").stderr)
@@ -157,6 +204,7 @@ class ChoiceTest(RemoteTest):
         self.assertNotIn(BANNER, leasehold("add", "--name", "here", "true").stderr)
         self.assertEqual((self.local_names(), sorted(names())), (["here"], ["after", "before"]))
 
+    @needs_local_queue
     def test_the_host_is_remembered_only_for_this_repository(self):
         LAPTOP.run("mkdir deep && cd deep && leasehold add --name inside true")
         LAPTOP.run("cd ~ && leasehold add --name outside true")
@@ -164,6 +212,7 @@ class ChoiceTest(RemoteTest):
         self.assertEqual((self.local_names("--local"), names()), (["clone", "outside"], ["inside"]))
         self.assertIn("inside", LAPTOP.output("cd ~ && leasehold --remote box list"))
 
+    @needs_local_queue
     def test_an_explicit_store_and_a_task_ignore_the_host(self):
         store = "sqlite:/home/alice/own.db"
         leasehold("add", "--store", store, "--name", "flag", "true")
@@ -173,6 +222,7 @@ class ChoiceTest(RemoteTest):
         leasehold("add", "--name", "child", "true", env={"LEASEHOLD_TASK_ID": parent})
         self.assertEqual((self.local_names("--local"), names()), (["child", "parent"], []))
 
+    @needs_local_queue
     def test_worker_serve_demo_and_completions_stay_on_the_laptop(self):
         self.link.cut()
         demo = Process("demo")
