@@ -98,6 +98,25 @@ build_wheel() {
 
 use_maturin() { python_tool maturin maturin==1.16.0; }
 
+# Provides what contrib/release needs to build for other systems.
+use_cross_tools() {
+    local sysroot version sources=lib/rustlib/src/rust/library
+    # shellcheck disable=SC2046
+    python_tool cross $(cat contrib/release-tools.txt) || return
+    PATH=$venv/bin:$PATH
+    sysroot=$(rustc --print sysroot) version=$(rustc --version | cut -d' ' -f2)
+    [[ ! -d $sysroot/$sources ]] || return 0
+    # conda-forge has the same sources, and the toolchain stays as it is.
+    local own=$target/rust-src-$version
+    if [[ -d $own/$sources ]] ||
+        micromamba create --quiet --yes --no-deps --prefix "$own" --channel conda-forge "rust-src=$version" >/dev/null 2>&1; then
+        __CARGO_TESTS_ONLY_SRC_ROOT=$(realpath "$own/$sources")
+        export __CARGO_TESTS_ONLY_SRC_ROOT
+    else
+        rustup component add rust-src
+    fi
+}
+
 # Sets `built` to a wheel with the tested program.
 use_wheel() {
     use_maturin || return
