@@ -31,7 +31,7 @@ pub use crate::worktree::{
     checks_directory, clash_by_case, git_command, has_uncommitted, included_files, lacks_packages,
 };
 
-/// The program's share of `process/os/`.
+/// The parts of `process/os/` that the program uses.
 pub mod os {
     pub use crate::process::os::procfs::{
         Environment, OWN_PROGRAM, STDIN_PATHS, arguments_of, cgroups_of, first_child_of,

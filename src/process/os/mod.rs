@@ -5,7 +5,7 @@
 //!
 //! | part | contents | in a client |
 //! |---|---|---|
-//! | `linux/` | the calls that only Linux has | replaced by `portable.rs`, in which each one fails |
+//! | `linux/` | the calls that only Linux has | replaced by `portable.rs`, whose functions fail or do nothing |
 //! | [`procfs`], [`lock_table`], [`cgroup`], [`file_system`] | read `/proc` and other tables of Linux | never called |
 //! | `unix.rs`, [`signals`], [`users`], [`libraries`] | the C library of any Unix | the same |
 //! | `macos.rs` | all code that cannot run on Linux | only on macOS |

@@ -1,4 +1,4 @@
-//! Stands in for `linux/` in a client, which must compile but never calls any of this. Each call fails, as on a kernel that lacks it.
+//! Replaces `linux/` so that the client compiles. The client never calls these functions; they fail or do nothing.
 
 use std::fs::File;
 use std::io;

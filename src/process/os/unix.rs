@@ -17,7 +17,7 @@ use rustix::process::{Pid, Signal};
 /// process.
 pub(crate) fn fork() -> Result<Option<Pid>, Errno> {
     #[expect(unsafe_code, reason = "there is no safe fork")]
-    // SAFETY: this process has one thread, so no lock is held by a thread that the copy lacks.
+    // SAFETY: this process has one thread, so the child cannot inherit a lock that another thread holds.
     let pid = unsafe { libc::fork() };
     if pid < 0 { Err(last_errno()) } else { Ok(Pid::from_raw(pid)) }
 }

@@ -1,4 +1,4 @@
-//! Finds leasehold on a box, or installs it there: a copy of this program, or the one that fits from a release.
+//! Checks that a box has leasehold, and installs it if needed. The box gets a copy of this program, or the right one from a release.
 
 use std::fs::File;
 use std::io::{self, IsTerminal, stderr, stdin};

@@ -1,4 +1,4 @@
-//! Takes the program for a box from a release. The install script does the work, so both choose and verify an archive alike.
+//! Gets a box's program from a release. It runs the install script, which already picks and verifies the archive.
 
 use std::fs::{self, File};
 use std::io::Seek;

@@ -29,7 +29,8 @@ pub(crate) fn fork_into(cgroup: BorrowedFd<'_>) -> Result<Option<Pid>, Errno> {
         ..CloneArgs::default()
     };
     #[expect(unsafe_code, reason = "there is no safe fork")]
-    // SAFETY: no lock is held by a thread that the copy lacks. The new process has a copy of the memory, so it goes on here with its own stack.
+    // SAFETY: the caller has only one thread, so the child cannot inherit a lock that another thread holds. The child gets its
+    // own copy of the stack, and returns from this call as it would from `fork`.
     let pid = unsafe { libc::syscall(libc::SYS_clone3, &raw const args, size_of_val(&args)) };
     if pid < 0 { Err(last_errno()) } else { Ok(Pid::from_raw(pid as i32)) }
 }
