@@ -5,6 +5,9 @@ import re
 from pair import LAPTOP, run
 from support import PairTest, git, in_checkout, leasehold, show, tip, work
 
+# `umount --lazy` would need /proc, which a client's laptop lacks.
+UNMOUNT = "import ctypes; assert ctypes.CDLL(None).umount2(b'/home/alice/app/.git', 2) == 0"
+
 
 class CaseTest(PairTest):
     def setUp(self):
@@ -15,6 +18,8 @@ class CaseTest(PairTest):
         LAPTOP.run("mv .git ~/git && mkdir .git")
         mount = f"mount -t exfat-fuse -o loop,uid={LAPTOP.uid} /home/alice/disk /home/alice/app/.git"
         run(*LAPTOP.enter(), "sh", "-c", mount)
+        # If the driver were the last process to end, it would wait forever for its own answer to the unmount.
+        self.addCleanup(run, *LAPTOP.enter(), "/usr/bin/python3", "-c", UNMOUNT)
         LAPTOP.run("cp -r ~/git/. .git && test -f .git/head")
         self.init()
 
