@@ -1,9 +1,8 @@
 //! Gets the user's browser to the dashboard: starts it here, or names the tunnel from another computer.
 
 use std::env;
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::PathBuf;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
@@ -13,7 +12,7 @@ use leasehold::host_name;
 use leasehold::internal::os::IS_CLIENT;
 use tokio::process::{Child, Command};
 
-use super::link::messages::random_id;
+use super::private_file;
 
 /// After this time the user gets a link too.
 const START_TIMEOUT: Duration = Duration::from_secs(15);
@@ -96,8 +95,7 @@ struct Redirect(PathBuf);
 
 impl Redirect {
     fn to(url: &str) -> io::Result<Redirect> {
-        let path = env::temp_dir().join(format!("leasehold-{:.12}.html", random_id()?));
-        let mut file = File::options().write(true).create_new(true).mode(0o600).open(&path)?;
+        let (path, mut file) = private_file::temporary("html")?;
         let page = Redirect(path);
         writeln!(file, "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url={url}\">")?;
         Ok(page)

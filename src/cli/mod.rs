@@ -16,6 +16,7 @@ mod link;
 mod logind;
 mod output;
 mod place;
+mod private_file;
 mod remote;
 mod signals;
 mod supervisor;

@@ -1,8 +1,7 @@
 //! Changes to a stored task, from flags or from the user's editor.
 
-use std::fs::{self, OpenOptions};
+use std::fs;
 use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -26,6 +25,7 @@ use crate::cli::input;
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::Failure;
+use crate::cli::private_file;
 
 const HEADER: &str = "\
 # Save the file and exit to apply your changes.
@@ -128,9 +128,7 @@ pub(crate) fn open(task: &NewTask, first: &[(&str, &str)]) -> Result<Option<Save
     let before = text_of(task, first);
     let name = format!("leasehold-{}-{:.0}.toml", std::process::id(), SystemClock.now());
     let mut saved = Saved { path: std::env::temp_dir().join(name), changed: Table::new() };
-    // A file of another user is not opened, and no other user can open this one.
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&saved.path)?;
-    file.write_all(before.as_bytes())?;
+    private_file::create(&saved.path)?.write_all(before.as_bytes())?;
     if let Err(failure) = run_editor(&saved.path) {
         let _ = fs::remove_file(&saved.path);
         return Err(failure);

@@ -2,7 +2,7 @@
 
 use std::fs::{self, DirBuilder, File};
 use std::io;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use leasehold::domain::describe::quoted;
@@ -17,6 +17,7 @@ use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::cli::link::messages::{Ask, random_id};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{out, text};
+use crate::cli::private_file;
 use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
@@ -97,7 +98,7 @@ impl Passing {
         let fetch = |this: &Forwarded| {
             let copy = Passing::beside(store)?;
             DirBuilder::new().recursive(true).mode(0o700).create(store.with_file_name(""))?;
-            let mut own = File::options().write(true).create_new(true).mode(0o600).open(&copy.0)?;
+            let mut own = private_file::create(&copy.0)?;
             io::copy(&mut this.read(Some(file), false)?, &mut own).map(|_| copy)
         };
         let unreadable =

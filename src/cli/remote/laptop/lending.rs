@@ -4,7 +4,6 @@
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, IsTerminal, Read, Write, stdin};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -18,7 +17,6 @@ use rustix::termios::tcgetpgrp;
 use super::tunnel::Tunnel;
 use crate::cli::args::editor::run_editor;
 use crate::cli::args::store::StateOption;
-use crate::cli::browser;
 use crate::cli::config::project::ProjectFile;
 use crate::cli::input::expand_home;
 use crate::cli::link::messages::{Ask, random_id};
@@ -27,6 +25,7 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::pager::Pager;
 use crate::cli::remote::clones::Repository;
 use crate::cli::remote::mirror::{self, clone::Named};
+use crate::cli::{browser, private_file};
 
 pub(super) struct Lender {
     pub host: String,
@@ -146,7 +145,7 @@ impl Lender {
             return Err(io::Error::other("it exists; use --force to overwrite it"));
         }
         let new = path.with_added_extension(format!("{:.8}", random_id()?));
-        let mut file = create_private(&new)?;
+        let mut file = private_file::create(&new)?;
         let mut receive = || {
             channel.answer(&Ok(()))?;
             channel.receive_file(&mut file)?;
@@ -158,8 +157,8 @@ impl Lender {
 
     fn edit(&self, text: &str) -> io::Result<String> {
         self.only_for(&["edit", "retry", "schedule"])?;
-        let path = std::env::temp_dir().join(format!("leasehold-{:.12}.toml", random_id()?));
-        create_private(&path)?.write_all(text.as_bytes())?;
+        let (path, mut file) = private_file::temporary("toml")?;
+        file.write_all(text.as_bytes())?;
         let edited = run_editor(&path).and_then(|()| crate::cli::input::read_text(&path));
         match &edited {
             Ok(edited) if edited != text => drop(self.edited.set(path)),
@@ -174,10 +173,6 @@ impl Lender {
         self.is_lending_terminal.store(false, Ordering::SeqCst);
         result
     }
-}
-
-fn create_private(path: &Path) -> io::Result<File> {
-    File::options().write(true).create_new(true).mode(0o600).open(path)
 }
 
 fn open_file(path: PathBuf) -> io::Result<File> {

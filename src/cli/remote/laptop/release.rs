@@ -2,14 +2,13 @@
 
 use std::fs::{self, File};
 use std::io::Seek;
-use std::os::unix::fs::OpenOptionsExt;
 use std::process::{Command, Stdio};
 
 use leasehold::domain::secret::masked;
 
 use crate::cli::input::paths::home;
-use crate::cli::link::messages::random_id;
 use crate::cli::output::failure::Failure;
+use crate::cli::private_file;
 
 const SCRIPT: &str = include_str!("../../../../contrib/install.sh");
 
@@ -21,9 +20,7 @@ pub(super) fn remembered() -> Option<String> {
 
 /// The verified program of this version for `system`, as `uname -sm` names it.
 pub(super) fn program(release: &str, system: &str) -> Result<File, Failure> {
-    let path = std::env::temp_dir().join(format!("leasehold-{:.12}", random_id()?));
-    let mut file =
-        File::options().read(true).write(true).create_new(true).mode(0o600).open(&path)?;
+    let (path, mut file) = private_file::temporary("new")?;
     fs::remove_file(path)?;
     let mut script = Command::new("/bin/sh");
     script.args(["-c", SCRIPT, "install.sh", "--version", env!("CARGO_PKG_VERSION")]);
