@@ -28,11 +28,7 @@ pub(super) fn provide(host: &str, may_copy: bool, release: Option<&str>) -> Resu
         Ok(Greeting { version, committed_at, .. }) => {
             let mut theirs = own.clone();
             (theirs.version, theirs.committed_at) = (version.clone(), *committed_at);
-            // Builds without a commit cannot be told apart.
-            let may_differ = may_copy && theirs == own && own.committed_at.is_none();
-            let is_replaced =
-                release.is_some() && version != VERSION && !own.is_older_than(&theirs);
-            if !theirs.is_older_than(&own) && !may_differ && !is_replaced {
+            if !is_replaced(&theirs, &own, may_copy, release.is_some()) {
                 return out::print(&format!("{host} has leasehold {version}\n"));
             }
             let which = if theirs.is_older_than(&own) { "the older" } else { "another build of" };
@@ -74,6 +70,14 @@ pub(super) fn provide(host: &str, may_copy: bool, release: Option<&str>) -> Resu
         }
         Err(_) => Err(Failure::Refused(format!("{state}; {advice}"))),
     }
+}
+
+/// Whether the box should get this build. A newer one always stays.
+fn is_replaced(theirs: &Build, own: &Build, may_copy: bool, has_release: bool) -> bool {
+    // Builds without a commit cannot be told apart.
+    let may_differ = may_copy && theirs == own && own.committed_at.is_none();
+    let is_other_build = has_release && theirs.version != own.version && !own.is_older_than(theirs);
+    theirs.is_older_than(own) || may_differ || is_other_build
 }
 
 /// Where the program for a box comes from.
@@ -154,5 +158,31 @@ fn run(host: &str, script: &str, input: Option<File>) -> io::Result<String> {
         false => Err(io::Error::other(
             last(&output.stderr).unwrap_or("the connection was closed".into()),
         )),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn build(version: &str, committed_at: Option<i64>) -> Build {
+        let mut build = Build::current();
+        (build.version, build.committed_at) = (version.into(), committed_at);
+        build
+    }
+
+    #[test]
+    fn a_named_release_replaces_another_build_unless_that_is_newer() {
+        let own = build("0.2.0 (bbbbbbb)", Some(5));
+        for (theirs, without_release, with_release) in [
+            (build("0.2.0 (aaaaaaa)", Some(4)), true, true),
+            (build("0.2.0", None), false, true),
+            (own.clone(), false, false),
+            (build("0.2.0 (ccccccc)", Some(6)), false, false),
+            (build("0.3.0", None), false, false),
+        ] {
+            let replaced = [false, true].map(|release| is_replaced(&theirs, &own, true, release));
+            assert_eq!(replaced, [without_release, with_release], "{theirs:?}");
+        }
     }
 }
