@@ -1,5 +1,8 @@
 //! The address of a store: `sqlite:PATH` or `postgres://...`.
 
+#[cfg(feature = "postgres")]
+pub(super) mod libpq;
+
 use std::fmt;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
@@ -124,116 +127,15 @@ fn is_host_list(authority: &str) -> bool {
     })
 }
 
-/// Default timeouts for libpq. Only `tcp_user_timeout` is in milliseconds, the others are in seconds.
-///
-/// Without them, a worker would wait about 15 minutes for a server that was switched off, and would lose its leases.
-#[cfg(feature = "postgres")]
-const TIMEOUTS: &str = "connect_timeout=10&keepalives_idle=10&keepalives_interval=5\
-                        &keepalives_count=3&tcp_user_timeout=25000";
-
-/// Overrides `PGCLIENTENCODING` from the login on. Diesel only sets the encoding afterwards, and the login fails if the server
-/// cannot convert to the user's choice.
-#[cfg(feature = "postgres")]
-const ENCODING: &str = "client_encoding=UTF8";
-
 impl StoreUrl {
     /// The same server, also if it is read-only. Nothing for a list of hosts, which must lead to the primary.
     pub(crate) fn even_if_read_only(&self) -> Option<StoreUrl> {
         match self {
             #[cfg(feature = "postgres")]
-            StoreUrl::Postgres(url) if !url.contains(',') && chosen_target(url).is_none() => {
-                let separator = if parameters(url).is_some() { '&' } else { '?' };
-                Some(StoreUrl::Postgres(format!("{url}{separator}{TARGET}=any")))
-            }
+            StoreUrl::Postgres(url) => libpq::with_any_target(url).map(StoreUrl::Postgres),
             _ => None,
         }
     }
-}
-
-/// The libpq parameter that selects a server from a list of hosts.
-#[cfg(feature = "postgres")]
-const TARGET: &str = "target_session_attrs";
-
-/// The [`TARGET`] of a server that accepts writes.
-#[cfg(feature = "postgres")]
-pub(crate) const READ_WRITE: &str = "read-write";
-
-/// Adds the [`TIMEOUTS`], the [`ENCODING`] and `more` before the parameters of the URL. To libpq, the last value of a parameter counts.
-#[cfg(feature = "postgres")]
-pub(crate) fn with_defaults(url: &str, more: &str) -> String {
-    let more = format!("{more}{}", default_user(url).unwrap_or_default());
-    let whole = match parameters(url) {
-        Some(given) => {
-            format!("{}{TIMEOUTS}&{ENCODING}{more}&{given}", &url[..url.len() - given.len()])
-        }
-        None => format!("{url}?{TIMEOUTS}&{ENCODING}{more}"),
-    };
-    match system_roots(url) {
-        Some(roots) => format!("{}{roots}", whole.trim_end_matches('&')),
-        None => whole,
-    }
-}
-
-/// The parameter with this user's name, if nothing names a user and libpq would fail to find it, as with LDAP in a static program.
-#[cfg(feature = "postgres")]
-fn default_user(url: &str) -> Option<String> {
-    let authority = url.split_once("://")?.1.split('/').next()?;
-    let is_named = authority.contains('@') && !authority.starts_with([':', '@'])
-        || chosen(url, "user", "PGUSER").or_else(|| chosen(url, "service", "PGSERVICE")).is_some();
-    let name = (!is_named).then(crate::process::os::users::name_unknown_to_libpq)??;
-    Some(format!("&user={}", encoded(name.as_bytes())))
-}
-
-/// The parameters that replace `sslrootcert=system`. The built-in OpenSSL does not know where this distribution keeps its roots.
-#[cfg(feature = "postgres")]
-fn system_roots(url: &str) -> Option<String> {
-    let is_asked = cfg!(feature = "postgres-tls")
-        && chosen(url, "sslrootcert", "PGSSLROOTCERT")? == "system"
-        // libpq refuses any other mode with these roots.
-        && chosen(url, "sslmode", "PGSSLMODE").is_none_or(|mode| mode == "verify-full");
-    let has_own = || {
-        ["SSL_CERT_FILE", "SSL_CERT_DIR"].iter().any(|name| std::env::var_os(name).is_some())
-            || ["cert.pem", "certs"]
-                .iter()
-                .any(|name| Path::new("/usr/local/ssl").join(name).exists())
-    };
-    let file = (is_asked && !has_own()).then(openssl_probe::probe)?.cert_file?;
-    Some(format!("&sslmode=verify-full&sslrootcert={}", encoded(file.as_os_str().as_bytes())))
-}
-
-#[cfg(feature = "postgres")]
-fn encoded(value: &[u8]) -> impl std::fmt::Display {
-    percent_encoding::percent_encode(value, percent_encoding::NON_ALPHANUMERIC)
-}
-
-/// The parameter for [`with_defaults`] that selects a server. Empty if the user has chosen, since a parameter would override
-/// their environment variable.
-#[cfg(feature = "postgres")]
-pub(crate) fn default_target(url: &str, target: &str) -> String {
-    chosen_target(url).map_or_else(|| format!("&{TARGET}={target}"), |_| String::new())
-}
-
-/// The [`TARGET`] that the user has set, in the URL or in libpq's environment variable.
-#[cfg(feature = "postgres")]
-pub(crate) fn chosen_target(url: &str) -> Option<String> {
-    chosen(url, TARGET, "PGTARGETSESSIONATTRS")
-}
-
-#[cfg(feature = "postgres")]
-fn chosen(url: &str, parameter: &str, variable: &str) -> Option<String> {
-    let mut pairs = parameters(url).unwrap_or_default().rsplit('&');
-    let given = pairs.find_map(|pair| pair.strip_prefix(parameter)?.strip_prefix('='));
-    given.map(str::to_owned).or_else(|| std::env::var(variable).ok())
-}
-
-/// The text after the question mark.
-#[cfg(feature = "postgres")]
-fn parameters(url: &str) -> Option<&str> {
-    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
-    let authority = rest.split('/').next().unwrap_or_default();
-    // A password may contain a question mark.
-    let place = authority.rsplit_once('@').map_or(rest, |(before, _)| &rest[before.len() + 1..]);
-    place.split_once('?').map(|(_, given)| given)
 }
 
 /// The URI with which SQLite opens any `path`. `mode` is `ro`, `rw` or `rwc`.
@@ -255,31 +157,6 @@ pub(crate) fn sqlite_uri(path: &Path, mode: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    #[cfg(feature = "postgres")]
-    fn timeouts_come_before_the_parameters_of_the_address() {
-        let parameters = "options=-ctcp_user_timeout%3D1&connect_timeout=2";
-        for url in ["postgres://h/d", "postgres:///d", "postgres://u:p?s@a:1,b/d"] {
-            assert_eq!(with_defaults(url, ""), format!("{url}?{TIMEOUTS}&{ENCODING}"));
-            let given = format!("{url}?{parameters}");
-            assert_eq!(
-                with_defaults(&given, "&a=b"),
-                format!("{url}?{TIMEOUTS}&{ENCODING}&a=b&{parameters}")
-            );
-        }
-    }
-
-    #[test]
-    #[cfg(feature = "postgres")]
-    fn the_default_target_yields_to_that_of_the_user() {
-        let default = |url| default_target(url, READ_WRITE);
-        assert_eq!(default("postgres://a,b/d?user=u"), "&target_session_attrs=read-write");
-        assert_ne!(default("postgres://u:?target_session_attrs=any@a,b/d"), "");
-        let url = "postgres://a,b/d?target_session_attrs=primary&user=u&target_session_attrs=any";
-        assert_eq!(default(url), "");
-        assert_eq!(chosen_target(url).as_deref(), Some("any"));
-    }
 
     #[test]
     fn passwords_and_parameters_are_never_shown() {

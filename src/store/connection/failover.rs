@@ -15,7 +15,8 @@ use crate::store::error::StoreError;
 use crate::store::migrate::{migrate, with_migration_lock};
 use crate::store::prelude::*;
 use crate::store::restored::is_restored;
-use crate::store::url::{READ_WRITE, StoreUrl, chosen_target};
+use crate::store::url::StoreUrl;
+use crate::store::url::libpq::{READ_WRITE, chosen_target};
 
 /// How often a connection in use checks whether its server still accepts writes. A connection that only reads gets no error when
 /// its server falls behind.

@@ -12,7 +12,8 @@ use crate::store::engine::AnyConn;
 use crate::store::error::advice::NOT_COMPILED;
 use crate::store::error::{StoreError, one_line};
 use crate::store::prelude::*;
-use crate::store::url::{READ_WRITE, default_target, may_have_secret, with_defaults};
+use crate::store::url::libpq::{READ_WRITE, default_target, with_defaults};
+use crate::store::url::may_have_secret;
 
 /// The timeout of a reader that has a standby and tries to reach the primary. Its query waits meanwhile.
 const SHORT_TIMEOUT: &str = "&connect_timeout=2";

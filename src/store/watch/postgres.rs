@@ -8,7 +8,7 @@ use std::ptr::NonNull;
 
 use pq_sys::{ConnStatusType, ExecStatusType, PGconn};
 
-use crate::store::url::{READ_WRITE, default_target, with_defaults};
+use crate::store::url::libpq::{READ_WRITE, default_target, with_defaults};
 
 /// The channel that a trigger of the store notifies when there are new tasks.
 const LISTEN: &CStr = c"LISTEN leasehold";
