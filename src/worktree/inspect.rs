@@ -14,6 +14,7 @@ use super::stage::{Snapshot, update_index};
 use super::tree::{Record, Tree};
 use super::untracked::Unsaved;
 use super::{Result, listed};
+use crate::process::os::created_at;
 
 /// The tree as its task has left it.
 pub(crate) struct Inspection {
@@ -92,9 +93,7 @@ impl Tree {
         let old: HashSet<&Path> = inspection.unsaved.files().collect();
         // A file of the preparation is listed too, once the check has changed it. The record was saved just before the check.
         let began = Record::file(&self.path).metadata()?.modified()?;
-        let is_new = |file: &Path| {
-            file.metadata().and_then(|found| found.created()).is_ok_and(|at| at >= began)
-        };
+        let is_new = |file: &Path| created_at(file).is_some_and(|at| at >= began);
         for file in now.files().filter(|file| !old.contains(file) && is_new(file)) {
             let _ = fs::remove_file(file);
         }

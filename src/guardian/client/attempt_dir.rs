@@ -19,6 +19,7 @@ use crate::guardian::protocol::files::{
 };
 use crate::guardian::protocol::messages::Token;
 use crate::process::compat;
+use crate::process::os::created_at;
 use crate::process::os::lock_table::LockTable;
 use crate::process::{damage, disk, tag};
 
@@ -299,7 +300,7 @@ impl AttemptDir {
     /// The directory cannot be read.
     pub fn made_at(&self) -> io::Result<SystemTime> {
         if self.is_recovered {
-            return self.path.metadata().and_then(|dir| dir.created().or_else(|_| dir.modified()));
+            return created_at(&self.path).map_or_else(|| self.path.metadata()?.modified(), Ok);
         }
         std::fs::metadata(self.path.join(IDENTITY))?.modified()
     }

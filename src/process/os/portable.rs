@@ -5,7 +5,7 @@ use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::net::SocketAddr;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal};
@@ -64,6 +64,10 @@ pub(crate) fn since_boot() -> Duration {
 
 pub(crate) fn is_in_memory(_: &Path) -> bool {
     false
+}
+
+pub(crate) fn created_at(_: &Path) -> Option<SystemTime> {
+    None
 }
 
 pub(crate) fn can_adopt_orphans() -> bool {

@@ -15,6 +15,7 @@ use super::propose::INSTALLED;
 use super::{ECOSYSTEMS, Project, files, node, python};
 use crate::agents::regex;
 use crate::process::disk::is_real;
+use crate::process::os::created_at;
 use crate::worktree::disposable::head;
 use crate::worktree::git::Git;
 use crate::worktree::remove::walk;
@@ -177,13 +178,13 @@ impl Project {
             // A partial build may have refreshed only files that the check does not use.
             let is_used = !watch.records_reads
                 || found.atime() != 0
-                || written_at(found) >= Some(watch.since);
+                || written_at(path, found) >= Some(watch.since);
             // A type check writes these without building anything.
             if is_used
                 && found.is_file()
                 && !files::has_extension(path, &["tsbuildinfo", "ts", "map"])
             {
-                built_at = built_at.max(written_at(found));
+                built_at = built_at.max(written_at(path, found));
             }
         });
         let built_at = built_at.filter(|at| *at < watch.since)?;
@@ -353,11 +354,11 @@ impl Project {
 }
 
 /// setuptools rounds the time of a built file down to seconds.
-fn written_at(file: &fs::Metadata) -> Option<SystemTime> {
+fn written_at(path: &Path, file: &fs::Metadata) -> Option<SystemTime> {
     let modified = file.modified().ok()?;
     let is_rounded = |created: &SystemTime| {
         file.mtime_nsec() == 0
             && created.duration_since(modified).is_ok_and(|gap| gap.as_secs() < 2)
     };
-    file.created().ok().filter(is_rounded).or(Some(modified))
+    created_at(path).filter(is_rounded).or(Some(modified))
 }

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use super::listing::{Listing, Work};
 use super::{ECOSYSTEMS, Project, files, node};
+use crate::process::os::created_at;
 use crate::worktree::Result;
 use crate::worktree::git::Git;
 
@@ -35,7 +36,7 @@ impl Project {
             work.tree.untracked.iter().filter(|path| !self.checkout.root.join(path).exists())
         {
             let path = self.tree.join(path);
-            if path.metadata().and_then(|found| found.created()).is_ok_and(|at| at > since) {
+            if created_at(&path).is_some_and(|at| at > since) {
                 // This fails for anything but an empty directory.
                 let _ = fs::remove_dir(path);
             }

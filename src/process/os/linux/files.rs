@@ -4,8 +4,11 @@ use std::fs::File;
 use std::io;
 use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
 use std::path::Path;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use rustix::fs::{MemfdFlags, Mode, OFlags, memfd_create, openat, statfs, syncfs};
+use rustix::fs::{
+    AtFlags, CWD, MemfdFlags, Mode, OFlags, StatxFlags, memfd_create, openat, statfs, statx, syncfs,
+};
 use rustix::io::Errno;
 use rustix::pipe::{PipeFlags, pipe_with};
 use rustix::pty::{OpenptFlags, ioctl_tiocgptpeer, openpt, unlockpt};
@@ -49,6 +52,13 @@ pub(crate) fn sync_file_system(path: &Path) -> io::Result<()> {
 /// Whether the files at this path take up memory instead of a disk.
 pub(crate) fn is_in_memory(path: &Path) -> bool {
     statfs(path).is_ok_and(|disk| i128::from(disk.f_type) == i128::from(libc::TMPFS_MAGIC))
+}
+
+/// When the file was created, if its file system records that. In a static program, the standard library never knows.
+pub(crate) fn created_at(path: &Path) -> Option<SystemTime> {
+    let file = statx(CWD, path, AtFlags::empty(), StatxFlags::BTIME).ok()?;
+    let time = (file.stx_mask & StatxFlags::BTIME.bits() != 0).then_some(file.stx_btime)?;
+    UNIX_EPOCH.checked_add(Duration::new(time.tv_sec.try_into().ok()?, time.tv_nsec))
 }
 
 /// Locks bytes of a file without waiting. The lock belongs to this opening of the file, so it stays when the descriptor is passed on.
