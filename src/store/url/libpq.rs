@@ -13,6 +13,10 @@ const TIMEOUTS: &str = "connect_timeout=10&keepalives_idle=10&keepalives_interva
 /// cannot convert to the user's choice.
 const ENCODING: &str = "client_encoding=UTF8";
 
+/// The built-in libpq looks for a server's socket in the first directory. Debian and Red Hat keep it in the second.
+const LIBPQ_SOCKETS: &str = "/tmp";
+const DISTRIBUTION_SOCKETS: &str = "/var/run/postgresql";
+
 /// The libpq parameter that selects a server from a list of hosts.
 const TARGET: &str = "target_session_attrs";
 
@@ -21,7 +25,8 @@ pub(crate) const READ_WRITE: &str = "read-write";
 
 /// Adds the [`TIMEOUTS`], the [`ENCODING`] and `more` before the parameters of the URL. To libpq, the last value of a parameter counts.
 pub(crate) fn with_defaults(url: &str, more: &str) -> String {
-    let more = format!("{more}{}", default_user(url).unwrap_or_default());
+    let found = [default_user(url), default_host(url, LIBPQ_SOCKETS, DISTRIBUTION_SOCKETS)];
+    let more = format!("{more}{}", found.into_iter().flatten().collect::<String>());
     let whole = match parameters(url) {
         Some(given) => {
             format!("{}{TIMEOUTS}&{ENCODING}{more}&{given}", &url[..url.len() - given.len()])
@@ -41,6 +46,23 @@ fn default_user(url: &str) -> Option<String> {
         || chosen(url, "user", "PGUSER").or_else(|| chosen(url, "service", "PGSERVICE")).is_some();
     let name = (!is_named).then(crate::process::os::users::name_unknown_to_libpq)??;
     Some(format!("&user={}", encoded(name.as_bytes())))
+}
+
+/// The parameter with the `other` directory, if nothing names a host, that directory exists, and `usual` has no socket for the port.
+fn default_host(url: &str, usual: &str, other: &str) -> Option<String> {
+    let authority = url.split_once("://")?.1.split('/').next()?;
+    let place = authority.rsplit('@').next()?.split('?').next()?;
+    let (host, own_port) = place.split_once(':').unwrap_or((place, ""));
+    let sources = [("host", "PGHOST"), ("hostaddr", "PGHOSTADDR"), ("service", "PGSERVICE")];
+    if !host.is_empty()
+        || sources.iter().any(|(name, variable)| chosen(url, name, variable).is_some())
+    {
+        return None;
+    }
+    let ports = [parameter(url, "port"), Some(own_port.into()), std::env::var("PGPORT").ok()];
+    let port = ports.into_iter().flatten().find(|port| !port.is_empty()).unwrap_or("5432".into());
+    let is_elsewhere = !Path::new(&format!("{usual}/.s.PGSQL.{port}")).exists();
+    (is_elsewhere && Path::new(other).is_dir()).then(|| format!("&host={other}"))
 }
 
 /// The parameters that replace `sslrootcert=system`. The built-in OpenSSL does not know where this distribution keeps its roots.
@@ -81,10 +103,13 @@ pub(crate) fn chosen_target(url: &str) -> Option<String> {
     chosen(url, TARGET, "PGTARGETSESSIONATTRS")
 }
 
-fn chosen(url: &str, parameter: &str, variable: &str) -> Option<String> {
+fn chosen(url: &str, name: &str, variable: &str) -> Option<String> {
+    parameter(url, name).or_else(|| std::env::var(variable).ok())
+}
+
+fn parameter(url: &str, name: &str) -> Option<String> {
     let mut pairs = parameters(url).unwrap_or_default().rsplit('&');
-    let given = pairs.find_map(|pair| pair.strip_prefix(parameter)?.strip_prefix('='));
-    given.map(str::to_owned).or_else(|| std::env::var(variable).ok())
+    pairs.find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).map(str::to_owned)
 }
 
 /// The text after the question mark.
@@ -103,13 +128,27 @@ mod tests {
     #[test]
     fn timeouts_come_before_the_parameters_of_the_address() {
         let parameters = "options=-ctcp_user_timeout%3D1&connect_timeout=2";
-        for url in ["postgres://h/d", "postgres:///d", "postgres://u:p?s@a:1,b/d"] {
+        for url in ["postgres://h/d", "postgres://%2Frun/d", "postgres://u:p?s@a:1,b/d"] {
             assert_eq!(with_defaults(url, ""), format!("{url}?{TIMEOUTS}&{ENCODING}"));
             let given = format!("{url}?{parameters}");
             assert_eq!(
                 with_defaults(&given, "&a=b"),
                 format!("{url}?{TIMEOUTS}&{ENCODING}&a=b&{parameters}")
             );
+        }
+    }
+
+    #[test]
+    fn a_url_without_a_host_finds_the_socket_of_the_distribution() {
+        let directory = tempfile::tempdir().unwrap();
+        let usual = directory.path().to_str().unwrap();
+        std::fs::write(directory.path().join(".s.PGSQL.7"), "").unwrap();
+        for url in ["postgres:///d?port=8", "postgres://u:p@:8/d", "postgres://:7?port=8"] {
+            assert_eq!(default_host(url, usual, "/").as_deref(), Some("&host=/"), "{url}");
+            assert_eq!(default_host(url, usual, "/missing"), None, "{url}");
+        }
+        for rest in ["h/d", "u@[::1]:8/d", "/d?host=/x", "/d?service=s", ":7/d", ":8/d?port=7"] {
+            assert_eq!(default_host(&format!("postgres://{rest}"), usual, "/"), None, "{rest}");
         }
     }
 
