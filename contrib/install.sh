@@ -133,6 +133,7 @@ main() {
     done
     [ -n "$release" ] || { usage >&2 && exit 2; }
     case $release in
+    *.tar.gz) fail "$release is an archive: name its directory, which also has SHA256SUMS" ;;
     http://* | https://* | file://*) release=${release%/} ;;
     *)
         [ -d "$release" ] || fail "the release $release is no directory and no URL"

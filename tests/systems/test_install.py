@@ -108,6 +108,7 @@ class InstallTest(unittest.TestCase):
         self.publish("1.2.3", "exit 1")
         self.assert_refused("does not run", url)
         [archive] = self.release.glob("*x86_64*musl*")
+        self.assert_refused("name its directory", archive)
         archive.write_bytes(archive.read_bytes()[:-1])
         self.assert_refused("does not match its checksum", url)
         archive.unlink()

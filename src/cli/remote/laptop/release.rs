@@ -30,7 +30,7 @@ pub(super) fn program(release: &str, system: &str) -> Result<File, Failure> {
         let errors = String::from_utf8_lossy(&ended.stderr).replace("install.sh: ", "");
         let errors = Vec::from_iter(errors.lines()).join("; ");
         return Err(Failure::Refused(format!(
-            "the box needs the program for {system}, but {}; --release names another directory or URL",
+            "cannot get the program for {system}: {}; --release names another directory or URL",
             masked(&errors)
         )));
     }
