@@ -9,7 +9,6 @@ use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
 use std::time::{Duration, Instant};
 
 use rustix::event::{PollFd, PollFlags, poll};
-use rustix::fs::{OFlags, fcntl_setfl};
 use rustix::io::{Errno, fcntl_dupfd_cloexec, read};
 use rustix::process::{Resource, Rlimit, Signal, getpid, getppid, kill_process, setrlimit};
 use rustix::time::Timespec;
@@ -25,7 +24,6 @@ use crate::process::os;
 use crate::process::shutdown::result_delay;
 use crate::process::spawn::Prepared;
 use crate::process::spawn_error::SpawnFault;
-use crate::process::start_step::StartStep;
 use crate::process::stdin::input;
 use crate::process::temp_file::OwnedFile;
 use crate::process::{End, SpawnError, TaskCommand};
@@ -332,23 +330,15 @@ fn start(
     encoder.command(None, prepared);
     let plan = Plan::read(&encoder.0)
         .ok_or_else(|| setup("reading its command")(io::ErrorKind::InvalidData.into()))?;
-    let started = plan.start(standard, None).map_err(|errno| setup("creating it")(errno.into()))?;
+    let started =
+        plan.start(standard, None, false).map_err(|errno| setup("creating it")(errno.into()))?;
     let mut tree = Tree::new(started.pid, children, None, false);
-    match start_failure(started.exec_result) {
-        None => Ok((tree, copies)),
-        Some((step, errno)) => {
+    match started.loading.wait() {
+        Ok(()) => Ok((tree, copies)),
+        Err((step, errno)) => {
             tree.abandon();
             let error = prepared.start_error(step, errno);
             Err(error.unwrap_or_else(|| setup("starting it")(errno.into())))
         }
     }
-}
-
-/// Waits until the process runs its program. Returns why it could not.
-fn start_failure(failure_pipe: OwnedFd) -> Option<(StartStep, Errno)> {
-    // From now on, reading waits.
-    fcntl_setfl(&failure_pipe, OFlags::empty()).ok()?;
-    let mut words = [0; 16];
-    File::from(failure_pipe).read_exact(&mut words).ok()?;
-    Some(StartStep::failure(&words))
 }

@@ -9,7 +9,7 @@ use rustix::time::{ClockId, Timespec, clock_gettime};
 
 use super::output::create;
 use super::settling::make_logs;
-use super::watch::{Phase, Watch};
+use super::watch::{Kept, Phase, Watch};
 use super::{clock_now, record};
 use crate::domain::ending::EndedBy;
 use crate::guardian::protocol::extension::{self, Extension};
@@ -233,8 +233,8 @@ impl Watch {
 
     /// Writes the exit record and tells the worker. Returns once no process is left, even if that takes forever.
     ///
-    /// Releases the attempt's `lock`. Returns the [`Heritage`] if this guardian stays for another attempt.
-    pub(crate) fn finish(mut self, lock: OwnedFd) -> Option<Heritage> {
+    /// Releases the attempt's `lock`. Returns what is kept if this guardian stays for another attempt.
+    pub(crate) fn finish(mut self, lock: OwnedFd) -> Option<Kept> {
         if self.outputs.iter().any(|output| output.tail.total() > 0) {
             // Readers expect either all of these files or none.
             let _ = make_logs(self.directory.as_fd(), &mut self.outputs, &mut self.order);
@@ -269,9 +269,20 @@ impl Watch {
         let may_stay =
             |heritage: &mut Heritage| is_clean && written.is_ok() && heritage.is_unchanged();
         if let Some(heritage) = self.heritage.take_if(may_stay) {
-            drop((self.tree, lock));
-            if self.link.is_some_and(|link| link.send(Message::Freed(summary))) {
-                return Some(heritage);
+            let Watch { timer, signals, shutdown_signals, buffer, .. } = self;
+            let children = self.tree.into_children();
+            drop(lock);
+            if let Some(link) = self.link.filter(|link| link.send(Message::Freed(summary))) {
+                let (connection, heritage) = (link.socket, Some(heritage));
+                return Some(Kept {
+                    children,
+                    timer,
+                    signals,
+                    shutdown_signals,
+                    connection,
+                    buffer,
+                    heritage,
+                });
             }
             let _ = self.draft.sync(directory);
             return None;

@@ -16,10 +16,10 @@ use super::record::Draft;
 use super::settling::{SHORT_TASK, make_logs};
 use super::task::{Plan, Started};
 use super::tree::Tree;
-use super::watch::{Phase, Watch};
-use crate::guardian::protocol::files::{LogStream, RECORD_BYTES};
+use super::watch::{Kept, Phase, Watch};
+use crate::guardian::protocol::files::LogStream;
 use crate::guardian::protocol::messages::Message;
-use crate::process::os::{self, Heritage};
+use crate::process::os;
 use crate::process::start_step::{Failed, StartStep, at};
 use crate::process::stretch::stretched_nanos;
 
@@ -39,25 +39,24 @@ fn serve(socket: &UnixStream) -> Result<(), Failed> {
     let order = opening::receive(socket, false)?;
     setsid().map_err(at(StartStep::SESSION))?;
     os::adopt_orphans().map_err(at(StartStep::SESSION))?;
-    let mut heritage = supervise(order, socket, None)?;
-    while heritage.is_some() {
-        heritage = supervise(opening::receive(socket, true)?, socket, heritage)?;
+    let mut kept = supervise(order, socket, None)?;
+    while kept.is_some() {
+        kept = supervise(opening::receive(socket, true)?, socket, kept)?;
     }
     Ok(())
 }
 
-/// Runs one attempt. Returns the heritage if this guardian stays for another one.
+/// Runs one attempt. Returns what is kept if this guardian stays for another one.
 fn supervise(
     order: StartOrder,
     socket: &UnixStream,
-    heritage: Option<Heritage>,
-) -> Result<Option<Heritage>, Failed> {
+    kept: Option<Kept>,
+) -> Result<Option<Kept>, Failed> {
     let StartOrder { directory, locks, body, stdin } = order;
     let lock = opening::lock_attempt(directory.as_fd())?;
     let plan = Plan::read(&body).ok_or((StartStep::PROTOCOL, Errno::PROTO))?;
     drop(body);
     let (terms, reuse) = (plan.terms, plan.reuse);
-    let heritage = reuse.may_stay.then(|| heritage.or_else(Heritage::read)).flatten();
 
     let in_files = at(StartStep::FILES);
     let draft = Draft::create(directory.as_fd()).map_err(in_files)?;
@@ -73,12 +72,9 @@ fn supervise(
         make_logs(directory.as_fd(), &mut outputs, &mut order_of_outputs).map_err(in_files)?;
         listener = Some(opening::listener(directory.as_fd()).map_err(in_watch)?);
     }
-    let children = os::procfs::open_children().map_err(in_watch)?;
-    let timer = os::boot_timer().map_err(in_watch)?;
-    let signals = os::child_signals().map_err(in_watch)?;
-    let shutdown_signals = os::shutdown_signals().map_err(in_watch)?;
-    let link = Link::new(rustix::io::fcntl_dupfd_cloexec(socket, 3).map_err(in_watch)?);
-    let buffer = vec![0; RECORD_BYTES].into_boxed_slice();
+    let Kept { children, timer, signals, shutdown_signals, connection, buffer, heritage } =
+        kept.map_or_else(|| Kept::new(socket, reuse.may_stay), Ok).map_err(in_watch)?;
+    let heritage = heritage.filter(|_| reuse.may_stay);
     let cgroup = Cgroup::create(&plan.cgroup);
     if let Some(cgroup) = cgroup.as_ref().filter(|_| !reuse.defers_files) {
         cgroup.link(directory.as_fd());
@@ -88,8 +84,8 @@ fn supervise(
     if clock_now() >= terms.kill_deadline {
         return Err((StartStep::KILL_DEADLINE, Errno::TIMEDOUT));
     }
-    let Started { pid, exec_result, memory_limit } =
-        plan.start([stdin, stdout, stderr], cgroup.as_ref()).map_err(at(StartStep::FORK))?;
+    let started = plan.start([stdin, stdout, stderr], cgroup.as_ref(), heritage.is_some());
+    let Started { pid, loading, memory_limit } = started.map_err(at(StartStep::FORK))?;
     let now = clock_now();
     let mut watch = Watch {
         tree: Tree::new(pid, children, cgroup, terms.forwards_term),
@@ -98,13 +94,13 @@ fn supervise(
         outputs,
         order: order_of_outputs,
         locks,
-        exec_result: Some(exec_result),
+        loading: Some(loading),
         timer,
         timer_at: 0,
         signals,
         shutdown_signals,
         listener,
-        link: Some(link),
+        link: Some(Link::new(connection)),
         waiting: Default::default(),
         started_at: now,
         timeout_at: terms.timeout.map(|timeout| now.saturating_add(timeout)),

@@ -4,12 +4,12 @@ use std::ffi::CString;
 use std::os::fd::{AsFd, OwnedFd};
 
 use rustix::io::Errno;
-use rustix::process::{Pid, getpid};
+use rustix::process::Pid;
 
 use super::cgroup::Cgroup;
 use super::memory_limit::MemoryLimit;
 use crate::guardian::protocol::spec::{Decoder, Reuse, Terms};
-use crate::process::launch::Launch;
+use crate::process::launch::{Birth, Launch, Loading};
 use crate::process::os::{self, Pointers};
 use crate::process::tag::Tag;
 
@@ -27,8 +27,7 @@ pub(crate) struct Plan {
 /// The first process of a task.
 pub(crate) struct Started {
     pub(crate) pid: Pid,
-    /// Ends without data once the program runs. Otherwise it holds the failed step and the errno.
-    pub(crate) exec_result: OwnedFd,
+    pub(crate) loading: Loading,
     pub(super) memory_limit: Option<MemoryLimit>,
 }
 
@@ -57,22 +56,30 @@ impl Plan {
         })
     }
 
-    /// Starts the task's process with this standard input, output and error.
+    /// Starts the task's process with this standard input, output and error. With `may_lend`, the caller must do nothing but
+    /// wait until the program runs or is late: a preloaded library may allocate in the process, and nothing locks the heap.
     pub(crate) fn start(
         self,
-        [stdin, stdout, stderr]: [OwnedFd; 3],
+        standard: [OwnedFd; 3],
         cgroup: Option<&Cgroup>,
+        may_lend: bool,
     ) -> Result<Started, Errno> {
-        let (exec_result, report) = os::pipe(false)?;
-        let (descriptors, guardian) = ([stdin, stdout, stderr, report], getpid());
         let memory_limit =
             self.memory.as_ref().and_then(|(path, bytes)| MemoryLimit::create(path, *bytes));
-        match cgroup.map_or_else(os::fork, Cgroup::fork)? {
-            Some(pid) => Ok(Started { pid, exec_result, memory_limit }),
-            None => {
-                memory_limit.iter().for_each(MemoryLimit::enter);
-                self.launch.run(descriptors.each_ref().map(AsFd::as_fd), guardian)
+        let directory = cgroup.map(Cgroup::open).transpose();
+        let birth = match &directory {
+            // The OOM killer of a small limit would also kill the guardian.
+            Ok(directory) if may_lend && memory_limit.is_none() => {
+                Birth::Borrowing(directory.as_ref().map(AsFd::as_fd))
             }
-        }
+            _ => Birth::Forked,
+        };
+        let fork = || {
+            let forked = cgroup.map_or_else(os::fork, Cgroup::fork)?;
+            memory_limit.iter().filter(|_| forked.is_none()).for_each(MemoryLimit::enter);
+            Ok(forked)
+        };
+        let (pid, loading) = self.launch.start(standard, birth, fork)?;
+        Ok(Started { pid, loading, memory_limit })
     }
 }

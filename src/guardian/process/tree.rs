@@ -79,6 +79,11 @@ impl Tree {
         }
     }
 
+    /// Removes the cgroup, and returns the list of children for the next task.
+    pub(crate) fn into_children(self) -> OwnedFd {
+        self.children
+    }
+
     /// Returns how the leader ended, or `None` while it runs. The leader stays a zombie.
     pub(crate) fn leader_end(&self) -> Option<End> {
         if self.is_leader_reaped {

@@ -1,10 +1,11 @@
 //! The guardian's main loop: one `poll` over all events.
 
 use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
 use rustix::event::{PollFd, PollFlags, poll};
-use rustix::io::{Errno, read};
+use rustix::io::{Errno, fcntl_dupfd_cloexec, read};
 use rustix::process::{Pid, getpid, getuid};
 
 use super::clock_now;
@@ -14,11 +15,13 @@ use super::output::{Order, Output};
 use super::record::Draft;
 use super::tree::Tree;
 use crate::domain::ending::EndedBy;
+use crate::guardian::protocol::files::RECORD_BYTES;
 use crate::guardian::protocol::messages::{Message, VERSION};
 use crate::guardian::protocol::spec::Terms;
 use crate::process::End;
+use crate::process::launch::Loading;
 use crate::process::os::{self, Heritage};
-use crate::process::start_step::{Failed, StartStep};
+use crate::process::start_step::Failed;
 
 /// How many new connections may wait to send their hello. A newer one replaces the oldest.
 const MAX_WAITING: usize = 4;
@@ -58,8 +61,8 @@ pub(crate) struct Watch {
     pub(crate) order: Order,
     /// The machine locks.
     pub(crate) locks: Vec<OwnedFd>,
-    /// The result of executing the program. `None` once the program runs.
-    pub(crate) exec_result: Option<OwnedFd>,
+    /// `None` once the program runs.
+    pub(crate) loading: Option<Loading>,
     pub(crate) timer: OwnedFd,
     /// When the timer goes off.
     pub(crate) timer_at: u64,
@@ -97,13 +100,41 @@ pub(crate) struct Watch {
     pub(crate) heritage: Option<Heritage>,
 }
 
+/// The parts of a [`Watch`] that serve one attempt after another.
+pub(crate) struct Kept {
+    pub(crate) children: OwnedFd,
+    pub(crate) timer: OwnedFd,
+    pub(crate) signals: OwnedFd,
+    pub(crate) shutdown_signals: OwnedFd,
+    pub(crate) connection: OwnedFd,
+    pub(crate) buffer: Box<[u8]>,
+    pub(crate) heritage: Option<Heritage>,
+}
+
+impl Kept {
+    pub(crate) fn new(socket: &UnixStream, may_stay: bool) -> Result<Kept, Errno> {
+        Ok(Kept {
+            heritage: may_stay.then(Heritage::read).flatten(),
+            children: os::procfs::open_children()?,
+            timer: os::boot_timer()?,
+            signals: os::child_signals()?,
+            shutdown_signals: os::shutdown_signals()?,
+            connection: fcntl_dupfd_cloexec(socket, 3)?,
+            buffer: vec![0; RECORD_BYTES].into_boxed_slice(),
+        })
+    }
+}
+
 impl Watch {
     /// Runs until the attempt is over.
     pub(crate) fn run(&mut self) -> Result<(), Failed> {
         loop {
             self.set_timer();
-            self.wait();
+            let has_other_news = self.wait();
             self.read_exec_result()?;
+            if !has_other_news {
+                continue;
+            }
             let (directory, [stdout, stderr]) = (self.directory.as_fd(), &mut self.outputs);
             stdout.drain(directory, &mut self.buffer, &mut self.order, stderr.tail.total());
             stderr.drain(directory, &mut self.buffer, &mut self.order, stdout.tail.total());
@@ -138,16 +169,17 @@ impl Watch {
         }
     }
 
-    /// Waits for any event. All reads are non-blocking, so the caller checks everything.
-    fn wait(&self) {
+    /// Waits for any event. Returns false if only the start of the program has news. Otherwise the caller checks
+    /// everything, since no read blocks.
+    fn wait(&self) -> bool {
         let [stdout, stderr] = &self.outputs;
         let [one, two, three, four] = &self.waiting;
         let mut fds = [
+            self.loading.as_ref().map(|loading| &loading.report),
             Some(&self.timer),
             Some(&self.signals),
             Some(&self.shutdown_signals),
             self.listener.as_ref(),
-            self.exec_result.as_ref(),
             stdout.pipe.as_ref(),
             stderr.pipe.as_ref(),
             self.link.as_ref().map(|link| &link.socket),
@@ -162,21 +194,17 @@ impl Watch {
             // The kernel lacks memory for the call.
             std::thread::sleep(POLL_RETRY_PAUSE);
         }
+        let [start, others @ ..] = fds.map(|fd| !fd.revents().is_empty());
+        !start || others.contains(&true)
     }
 
     /// Reads whether the task's process could execute its program.
     fn read_exec_result(&mut self) -> Result<(), Failed> {
-        let Some(exec_result) = &self.exec_result else { return Ok(()) };
-        let mut words = [0; 16];
-        match read(exec_result, &mut words) {
-            Err(Errno::AGAIN | Errno::INTR) => return Ok(()),
-            Ok(16) => {
-                self.tree.abandon();
-                return Err(StartStep::failure(&words));
-            }
-            Ok(_) | Err(_) => {}
+        let Some(loading) = &mut self.loading else { return Ok(()) };
+        if !loading.has_executed().inspect_err(|_| self.tree.abandon())? {
+            return Ok(());
         }
-        self.exec_result = None;
+        self.loading = None;
         if let Some(link) = &self.link {
             link.send(Message::Started {
                 guardian: pid_number(getpid()),

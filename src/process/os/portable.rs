@@ -93,6 +93,23 @@ pub(crate) fn receive_descriptors(
     None
 }
 
+pub(crate) struct Lent<T>(T);
+
+#[expect(unsafe_code, reason = "the functions have the signatures that they have on Linux")]
+impl<T> Lent<T> {
+    pub(crate) unsafe fn start(
+        value: T,
+        _: Option<BorrowedFd<'_>>,
+        _: extern "C" fn(&T) -> !,
+    ) -> Result<(Pid, Lent<T>), T> {
+        Err(value)
+    }
+
+    pub(crate) unsafe fn take_back(self) -> T {
+        self.0
+    }
+}
+
 pub(crate) struct Heritage;
 
 impl Heritage {

@@ -2,7 +2,7 @@
 //!
 //! These processes have only one thread, and most functions here rely on that.
 
-use std::ffi::{CStr, CString, OsStr, c_char, c_int};
+use std::ffi::{CStr, OsStr, c_char, c_int};
 use std::io;
 use std::mem::MaybeUninit;
 use std::os::fd::{AsRawFd, OwnedFd, RawFd};
@@ -25,15 +25,20 @@ pub(crate) fn fork() -> Result<Option<Pid>, Errno> {
 /// A null-terminated list of strings for `execve`.
 pub(crate) struct Pointers {
     all: Vec<*const c_char>,
-    _strings: Vec<CString>,
+    _bytes: Vec<u8>,
 }
 
 impl Pointers {
     pub(crate) fn new(strings: &[&CStr]) -> Self {
-        let strings: Vec<CString> = strings.iter().map(|string| (*string).to_owned()).collect();
-        let null = std::iter::once(std::ptr::null());
-        let all = strings.iter().map(|string| string.as_ptr()).chain(null).collect();
-        Self { all, _strings: strings }
+        let strings = Vec::from_iter(strings.iter().map(|string| string.to_bytes_with_nul()));
+        let (bytes, mut all) = (strings.concat(), Vec::with_capacity(strings.len() + 1));
+        let mut rest = bytes.as_slice();
+        for string in strings {
+            all.push(rest.as_ptr().cast());
+            rest = &rest[string.len()..];
+        }
+        all.push(std::ptr::null());
+        Self { all, _bytes: bytes }
     }
 }
 

@@ -1,15 +1,18 @@
-//! Sets up a task's process between fork and exec.
+//! Starts a task's process, and sets it up for its program.
 
 use std::convert::Infallible;
 use std::ffi::CString;
-use std::os::fd::{AsRawFd, BorrowedFd};
+use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd, RawFd};
 
-use rustix::io::{Errno, write};
-use rustix::process::{Pid, Resource, Rlimit, chdir, getppid, getrlimit, setrlimit, setsid};
+use rustix::event::{PollFd, PollFlags, poll};
+use rustix::io::{Errno, read, write};
+use rustix::process::{
+    Pid, Resource, Rlimit, chdir, getpid, getppid, getrlimit, setrlimit, setsid,
+};
 
 use super::start_step::{Failed, StartStep, at};
 use crate::domain::settings::TaskLimits;
-use crate::process::os::{self, Pointers};
+use crate::process::os::{self, Lent, Pointers};
 use crate::process::tag::Tag;
 
 /// How many seconds of CPU time a task gets after SIGXCPU, before it is killed.
@@ -28,20 +31,96 @@ pub(crate) struct Launch {
     pub(crate) busy_pauses: [std::time::Duration; 3],
 }
 
-impl Launch {
-    /// Runs in the task's process, with its standard streams and the pipe for its failure.
-    pub(crate) fn run(&self, [standard @ .., report]: [BorrowedFd<'_>; 4], guardian: Pid) -> ! {
-        let Err((step, errno)) = self.become_task(standard, guardian);
-        let _ = write(report, &step.report(errno));
+/// A launch that only lacks its process.
+pub(crate) struct Ready {
+    launch: Launch,
+    standard: [RawFd; 3],
+    report: RawFd,
+    guardian: Pid,
+}
+
+/// A process on its way to its program.
+pub(crate) struct Loading {
+    /// Ends without data once the program runs. Otherwise it holds the failed step and the errno.
+    pub(crate) report: OwnedFd,
+    lent: Option<Lent<Ready>>,
+}
+
+/// Makes the process of a task.
+pub(crate) enum Birth<'a> {
+    /// It borrows this process's memory if the system allows that, and begins in the cgroup whose directory is given.
+    Borrowing(Option<BorrowedFd<'a>>),
+    Forked,
+}
+
+impl Loading {
+    /// Waits until the program runs.
+    pub(crate) fn wait(mut self) -> Result<(), Failed> {
+        while !self.has_executed()? {
+            let _ = poll(&mut [PollFd::new(&self.report, PollFlags::IN)], None);
+        }
+        Ok(())
+    }
+
+    /// Whether the program runs. This does not block.
+    pub(crate) fn has_executed(&mut self) -> Result<bool, Failed> {
+        let mut words = [0; 16];
+        match read(&self.report, &mut words) {
+            Err(Errno::AGAIN | Errno::INTR) => Ok(false),
+            Ok(16) => Err(StartStep::failure(&words)),
+            Ok(0) => {
+                #[expect(unsafe_code, reason = "only the pipe tells that the memory is free")]
+                // SAFETY: the kernel closes the other end only after the process has given up its memory.
+                drop(self.lent.take().map(|lent| unsafe { lent.take_back() }));
+                Ok(true)
+            }
+            Ok(_) | Err(_) => Ok(true),
+        }
+    }
+}
+
+impl Ready {
+    /// Runs in the task's process. It allocates nothing.
+    extern "C" fn run(&self) -> ! {
+        let Err((step, errno)) = self.launch.become_task(self.standard, self.guardian);
+        #[expect(unsafe_code, reason = "no value of this process owns the descriptor")]
+        // SAFETY: it was open when this process was made, and is closed only by an exec.
+        let _ = write(unsafe { BorrowedFd::borrow_raw(self.report) }, &step.report(errno));
         os::exit(127)
+    }
+}
+
+impl Launch {
+    /// Starts the task's process with this standard input, output and error. `fork` is called unless it borrows memory.
+    pub(crate) fn start(
+        self,
+        standard: [OwnedFd; 3],
+        birth: Birth<'_>,
+        fork: impl FnOnce() -> Result<Option<Pid>, Errno>,
+    ) -> Result<(Pid, Loading), Errno> {
+        let (report, theirs) = os::pipe(false)?;
+        let mut ready = Ready {
+            launch: self,
+            standard: standard.each_ref().map(AsRawFd::as_raw_fd),
+            report: theirs.as_raw_fd(),
+            guardian: getpid(),
+        };
+        if let Birth::Borrowing(cgroup) = birth {
+            #[expect(unsafe_code, reason = "the compiler cannot check what the child does")]
+            // SAFETY: `run` only reads its argument and makes system calls.
+            match unsafe { Lent::start(ready, cgroup, Ready::run) } {
+                Ok((pid, lent)) => return Ok((pid, Loading { report, lent: Some(lent) })),
+                Err(unused) => ready = unused,
+            }
+        }
+        match fork()? {
+            Some(pid) => Ok((pid, Loading { report, lent: None })),
+            None => ready.run(),
+        }
     }
 
     /// Returns only when the program could not be executed.
-    fn become_task(
-        &self,
-        standard: [BorrowedFd<'_>; 3],
-        guardian: Pid,
-    ) -> Result<Infallible, Failed> {
+    fn become_task(&self, standard: [RawFd; 3], guardian: Pid) -> Result<Infallible, Failed> {
         setsid().map_err(at(StartStep::TASK))?;
         os::die_with_parent().map_err(at(StartStep::TASK))?;
         // The guardian may have died before the death signal was set.
@@ -49,7 +128,7 @@ impl Launch {
             os::exit(127);
         }
         for (number, fd) in (0..).zip(standard) {
-            os::become_standard(fd.as_raw_fd(), number).map_err(at(StartStep::DESCRIPTORS))?;
+            os::become_standard(fd, number).map_err(at(StartStep::DESCRIPTORS))?;
         }
         if !self.cwd.is_empty() {
             chdir(self.cwd.as_c_str()).map_err(at(StartStep::CWD))?;

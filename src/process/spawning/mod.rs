@@ -2,7 +2,7 @@
 //!
 //! | method | used for |
 //! |---|---|
-//! | [`launch`]: fork and exec | a task under a guardian, which must keep its deadline while the program loads |
+//! | [`launch`]: clone or fork, and exec | a task under a guardian, which must keep its deadline while the program loads |
 //! | [`spawn`]: `posix_spawn` | a task without a guardian, since forking a large process is slow |
 //! | [`helper`], [`bounded`]: `posix_spawn` | this program under a hidden verb, and tools that may hang |
 //!

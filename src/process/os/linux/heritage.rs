@@ -11,31 +11,15 @@ use std::os::fd::OwnedFd;
 
 use rustix::fs::{Mode, OFlags, open};
 use rustix::io::pread;
-use rustix::process::{Resource, Rlimit, getrlimit};
 use rustix::thread::{CpuSet, current_timer_slack, sched_getaffinity};
 
-const RESOURCES: [Resource; 16] = [
-    Resource::Cpu,
-    Resource::Fsize,
-    Resource::Data,
-    Resource::Stack,
-    Resource::Core,
-    Resource::Rss,
-    Resource::Nproc,
-    Resource::Nofile,
-    Resource::Memlock,
-    Resource::As,
-    Resource::Locks,
-    Resource::Sigpending,
-    Resource::Msgqueue,
-    Resource::Nice,
-    Resource::Rtprio,
-    Resource::Rttime,
+/// The settings that `/proc` shows. A kernel may lack some.
+const FILES: [&str; 4] = [
+    "/proc/self/limits",
+    "/proc/self/cgroup",
+    "/proc/self/oom_score_adj",
+    "/proc/self/coredump_filter",
 ];
-
-/// The settings that only `/proc` shows. A kernel may lack some.
-const FILES: [&str; 3] =
-    ["/proc/self/cgroup", "/proc/self/oom_score_adj", "/proc/self/coredump_filter"];
 
 /// The settings of this process before its first task.
 pub(crate) struct Heritage {
@@ -45,7 +29,6 @@ pub(crate) struct Heritage {
 
 #[derive(PartialEq)]
 struct Settings {
-    limits: [Rlimit; RESOURCES.len()],
     /// The I/O priority, and the policy with the nice value.
     scheduling: (libc::c_long, [u64; 7]),
     processors: CpuSet,
@@ -82,7 +65,6 @@ impl Settings {
             texts.extend_from_slice(&buffer[..length]);
         }
         Some(Settings {
-            limits: RESOURCES.map(getrlimit),
             scheduling: scheduling(),
             processors: sched_getaffinity(None).ok()?,
             timer_slack: current_timer_slack().ok()?,

@@ -3,11 +3,13 @@
 mod events;
 mod files;
 mod heritage;
+mod lending;
 mod processes;
 mod sockets;
 
 pub(crate) use events::*;
 pub use files::*;
 pub(crate) use heritage::Heritage;
+pub(crate) use lending::Lent;
 pub(crate) use processes::*;
 pub use sockets::*;

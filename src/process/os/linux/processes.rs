@@ -11,23 +11,32 @@ use crate::process::os::unix::last_errno;
 /// The kernel's `struct clone_args`.
 #[derive(Default)]
 #[repr(C)]
-struct CloneArgs {
-    flags: u64,
+pub(super) struct CloneArgs {
+    pub flags: u64,
     _ids: [u64; 3],
     exit_signal: u64,
-    _stack_and_threads: [u64; 5],
+    pub stack: u64,
+    pub stack_size: u64,
+    _threads: [u64; 3],
     cgroup: u64,
+}
+
+impl CloneArgs {
+    /// For a child that begins in the cgroup whose directory is given.
+    pub(super) fn child_in(cgroup: Option<BorrowedFd<'_>>) -> CloneArgs {
+        const CLONE_INTO_CGROUP: u64 = 1 << 33;
+        CloneArgs {
+            flags: cgroup.map_or(0, |_| CLONE_INTO_CGROUP),
+            exit_signal: libc::SIGCHLD as u64,
+            cgroup: cgroup.map_or(0, |cgroup| cgroup.as_raw_fd().unsigned_abs().into()),
+            ..CloneArgs::default()
+        }
+    }
 }
 
 /// Forks this process, which must have only one thread. The new one begins in the cgroup whose directory is given.
 pub(crate) fn fork_into(cgroup: BorrowedFd<'_>) -> Result<Option<Pid>, Errno> {
-    const CLONE_INTO_CGROUP: u64 = 1 << 33;
-    let args = CloneArgs {
-        flags: CLONE_INTO_CGROUP,
-        exit_signal: libc::SIGCHLD as u64,
-        cgroup: cgroup.as_raw_fd().unsigned_abs().into(),
-        ..CloneArgs::default()
-    };
+    let args = CloneArgs::child_in(Some(cgroup));
     #[expect(unsafe_code, reason = "there is no safe fork")]
     // SAFETY: the caller has only one thread, so the child cannot inherit a lock that another thread holds. The child gets its
     // own copy of the stack, and returns from this call as it would from `fork`.
