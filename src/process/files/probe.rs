@@ -11,7 +11,7 @@ use std::os::fd::AsFd;
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::net::UnixStream as StdStream;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 use rustix::fs::{Access, Mode, OFlags, access, open};
@@ -48,6 +48,8 @@ struct State {
     idle: Option<Prober>,
     hung: Vec<(PathBuf, Prober)>,
     answers: HashMap<PathBuf, (Instant, bool)>,
+    /// Tasks that need the same path take turns, or each would start a prober.
+    turns: HashMap<PathBuf, Weak<tokio::sync::Mutex<()>>>,
 }
 
 /// Why a path could not be checked.
@@ -116,6 +118,10 @@ impl Probes {
         if let Some(answer) = self.known(path)? {
             return Ok(answer);
         }
+        let _turn = self.turns_at(path).lock_owned().await;
+        if let Some(answer) = self.known(path)? {
+            return Ok(answer);
+        }
         loop {
             let idle = self.lock().idle.take();
             let is_new = idle.is_none();
@@ -138,6 +144,14 @@ impl Probes {
                 Err(error) => return Err(error.into()),
             }
         }
+    }
+
+    fn turns_at(&self, path: &Path) -> Arc<tokio::sync::Mutex<()>> {
+        let all = &mut self.lock().turns;
+        all.retain(|_, turns| turns.strong_count() > 0);
+        let turns = all.get(path).and_then(Weak::upgrade).unwrap_or_default();
+        all.insert(path.to_owned(), Arc::downgrade(&turns));
+        turns
     }
 
     /// Keeps a prober for the next path. To start one would delay the next task.
@@ -330,6 +344,18 @@ mod tests {
         assert_eq!(of("/net/a b/c"), Some("/net/a b".into()));
         assert_eq!(of("/net/a"), Some("/".into()));
         assert_eq!(of("relative"), None);
+    }
+
+    #[tokio::test]
+    async fn tasks_that_need_the_same_path_share_one_answer() {
+        let (probes, path) = (Probes::default(), Path::new("/bin/sh"));
+        let turn = probes.turns_at(path).lock_owned().await;
+        let answer = async {
+            probes.lock().answers.insert(path.into(), (Instant::now() + FRESH * 600, false));
+            drop(turn);
+        };
+        let (is_program, ()) = tokio::join!(biased; probes.touch(path), answer);
+        assert!(!is_program.unwrap() && probes.lock().idle.is_none());
     }
 
     #[tokio::test]
