@@ -142,6 +142,8 @@ pub(crate) struct State {
     pub studio: Cell<Option<(Instant, bool)>>,
     /// Bytes of logs that were kept since old ones were last looked for.
     pub kept_bytes: Cell<u64>,
+    /// How many such bytes the last look has left room for.
+    pub retention_step: Cell<u64>,
     /// Tells those who wait that nothing is left to do for now.
     pub idle: Notify,
     endings: broadcast::Sender<TaskEnded>,
@@ -190,6 +192,7 @@ impl State {
             lease_checks: Cell::default(),
             studio: Cell::default(),
             kept_bytes: Cell::default(),
+            retention_step: Cell::default(),
             idle: Notify::default(),
             endings,
             exit,

@@ -45,7 +45,7 @@ async fn forget_orphans(services: &Services) {
 /// Counts a finished task's log bytes, and starts a cleanup once enough have accumulated.
 pub(crate) fn retain_logs(state: &Rc<State>, bytes: u64) {
     state.kept_bytes.set(state.kept_bytes.get() + bytes);
-    if state.kept_bytes.get() > state.services.retention.step() {
+    if state.kept_bytes.get() > state.retention_step.get().max(state.services.retention.step()) {
         state.kept_bytes.set(0);
         let state = Rc::clone(state);
         actix::spawn(async move { remove_old(&state).await });
@@ -108,15 +108,18 @@ async fn remove_old(state: &State) {
     remove_task_dirs(&state.services).await;
     let services = Arc::clone(&state.services);
     let removed = off_thread(move || {
-        let Some(slot) = services.slots.first() else { return };
+        let slot = services.slots.first()?;
         slot.reserve_space();
-        match slot.siblings().and_then(|all| services.retention.apply(&all, services.time())) {
-            Ok(0) => {}
-            Ok(removed) => info!(removed, "removed old logs"),
+        let apply = |all: Vec<_>| services.retention.apply_with_step(&all, services.time());
+        let applied = slot.siblings().and_then(apply);
+        match &applied {
+            Ok((0, _)) => {}
+            Ok((removed, _)) => info!(removed, "removed old logs"),
             Err(error) => warn!(%error, "cannot scan for old logs"),
         }
         // The scan lists every kept attempt, and each thread that ever ran it would keep that much in its malloc arena.
         give_memory_back();
+        applied.ok().map(|(_, step)| step)
     });
-    let _ = removed.await;
+    state.retention_step.set(removed.await.ok().flatten().unwrap_or(0));
 }

@@ -55,6 +55,15 @@ impl Retention {
     /// A slot cannot be read, and nothing was removed. Directories that cannot be removed are tried again the next
     /// time.
     pub fn apply(&self, slots: &[PathBuf], now: SystemTime) -> io::Result<usize> {
+        self.apply_with_step(slots, now).map(|(removed, _)| removed)
+    }
+
+    /// As [`apply`](Self::apply). Also returns the next [`step`](Self::step), which is longer while there is more room.
+    pub(crate) fn apply_with_step(
+        &self,
+        slots: &[PathBuf],
+        now: SystemTime,
+    ) -> io::Result<(usize, u64)> {
         // A directory that another scan is emptying looks new, and would push out one that should stay.
         let store = slots.first().and_then(|slot| slot.parent());
         let _turn = store.and_then(|store| DirectoryLock::take(store, TURN_WAIT));
@@ -63,11 +72,12 @@ impl Retention {
             all.extend(list(&slot.join(KEPT))?);
         }
         let most = self.bytes - 4 * self.step();
+        let used = all.iter().fold(0u64, |sum, kept| sum.saturating_add(kept.bytes)).min(most);
         let removed = self
             .surplus(all, most, now)
             .into_iter()
             .filter(|kept| AttemptDir::remove_at(&kept.path).is_ok());
-        Ok(removed.count())
+        Ok((removed.count(), (self.bytes - used) / 4))
     }
 
     fn surplus(&self, mut all: Vec<Kept>, most: u64, now: SystemTime) -> Vec<Kept> {
@@ -166,6 +176,21 @@ mod tests {
             }
         });
         assert_eq!(kept.read_dir().unwrap().count(), 7);
+    }
+
+    #[test]
+    fn scans_are_rarer_while_there_is_more_room() {
+        let store = tempfile::tempdir().unwrap();
+        let (slots, now) = ([store.path().join("0")], SystemTime::UNIX_EPOCH);
+        let dir = slots[0].join(KEPT).join("a.1");
+        std::fs::create_dir_all(&dir).unwrap();
+        std::fs::write(dir.join("out.log"), "x").unwrap();
+        let used = disk_bytes(&dir).unwrap();
+        let after = |bytes| {
+            Retention { bytes, ..Retention::default() }.apply_with_step(&slots, now).unwrap()
+        };
+        assert_eq!(after(9 * used), (0, 2 * used));
+        assert_eq!(after(used), (1, used / 32));
     }
 
     #[test]
