@@ -2,8 +2,7 @@
 
 use std::future::Future;
 use std::io;
-use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
@@ -17,9 +16,16 @@ type Work = Box<dyn FnOnce() + Send>;
 
 /// How long an idle thread is kept.
 const LINGER: Duration = Duration::from_secs(10);
-/// The channels of the idle threads, each with its process: a fork copies the channels without the threads. The last one is used
-/// first. The channel of an ended thread stays until it is tried.
-static IDLE: Mutex<Vec<(u32, SyncSender<Work>)>> = Mutex::new(Vec::new());
+/// The idle threads. The last one is used first, so that surplus ones end.
+static IDLE: Mutex<Vec<Arc<Inbox>>> = Mutex::new(Vec::new());
+
+/// Where an idle thread waits. A channel would spin and yield first, which costs more than most work.
+struct Inbox {
+    /// A fork copies the inboxes without their threads.
+    process: u32,
+    work: Mutex<Option<Work>>,
+    filled: Condvar,
+}
 
 /// Runs `body` on another thread, starting now. The future returns its result. Dropping the future changes nothing.
 ///
@@ -47,34 +53,40 @@ fn run(body: Box<dyn FnOnce() -> AnyValue + Send>) -> BoxFuture<'static, io::Res
     })
 }
 
-fn start(mut work: Work) -> io::Result<()> {
-    while let Some((process, thread)) = idle().pop() {
-        if process != std::process::id() {
-            continue;
-        }
-        match thread.try_send(work) {
-            Ok(()) => return Ok(()),
-            // The thread does not wait any more.
-            Err(TrySendError::Full(unsent) | TrySendError::Disconnected(unsent)) => work = unsent,
-        }
-    }
-    thread::Builder::new().name("leasehold-work".into()).spawn(|| serve(work)).map(drop)
+fn start(work: Work) -> io::Result<()> {
+    let (process, mut idle) = (std::process::id(), locked(&IDLE));
+    idle.retain(|inbox| inbox.process == process);
+    let Some(inbox) = idle.pop() else {
+        drop(idle);
+        let thread = thread::Builder::new().name("leasehold-work".into());
+        return thread.spawn(move || serve(work, process)).map(drop);
+    };
+    // Before the list is unlocked: a thread that is not in it must find its work.
+    *locked(&inbox.work) = Some(work);
+    drop(idle);
+    inbox.filled.notify_one();
+    Ok(())
 }
 
 /// Does this work, and then waits for more.
-fn serve(first: Work) {
+fn serve(first: Work, process: u32) {
+    let inbox = Arc::new(Inbox { process, work: Mutex::new(None), filled: Condvar::new() });
     let mut next = Some(first);
     while let Some(work) = next {
         work();
-        // Without a buffer, sending succeeds only while this thread waits. So no work is lost when it stops waiting.
-        let (sender, receiver) = sync_channel(0);
-        idle().push((std::process::id(), sender));
-        next = receiver.recv_timeout(LINGER).ok();
+        locked(&IDLE).push(Arc::clone(&inbox));
+        let waited =
+            inbox.filled.wait_timeout_while(locked(&inbox.work), LINGER, |it| it.is_none());
+        next = waited.unwrap_or_else(PoisonError::into_inner).0.take();
+        if next.is_none() {
+            locked(&IDLE).retain(|other| !Arc::ptr_eq(other, &inbox));
+            next = locked(&inbox.work).take();
+        }
     }
 }
 
-fn idle() -> MutexGuard<'static, Vec<(u32, SyncSender<Work>)>> {
-    IDLE.lock().unwrap_or_else(PoisonError::into_inner)
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]
