@@ -8,7 +8,7 @@ use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::path::Path;
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::io::Errno;
@@ -22,6 +22,9 @@ const TRY_AGAIN: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
 /// The pauses between looks after something was written to the log of SQLite, in microseconds. The commit can be seen only
 /// after the log was synced, and nothing tells when.
 const PAUSES: [u64; 8] = [0, 100, 200, 400, 800, 1600, 3200, 6400];
+/// The pauses if the next write came within [`BUSY`] of the last look.
+const BUSY_PAUSES: [u64; 2] = [4800, 8000];
+const BUSY: Duration = Duration::from_millis(1);
 
 /// How sure the watch is that the store has changed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -103,14 +106,18 @@ fn watch_sqlite(path: &Path, closed: BorrowedFd<'_>, look: &impl Fn(Change)) -> 
     let mut log = path.as_os_str().to_owned();
     log.push("-wal");
     let events = os::write_events(log.as_ref())?;
+    let mut looked_at: Option<Instant> = None;
     loop {
         if ended(closed, Some(events.as_fd()), None)? {
             return Ok(());
         }
         os::take_write_events(&events)?;
-        for pause in PAUSES {
-            thread::sleep(Duration::from_micros(pause));
+        // While writes follow each other, early looks would mostly find this worker's own.
+        let is_busy = looked_at.is_some_and(|at| at.elapsed() < BUSY);
+        for pause in if is_busy { &BUSY_PAUSES[..] } else { &PAUSES } {
+            thread::sleep(Duration::from_micros(*pause));
             look(Change::Possible);
         }
+        looked_at = Some(Instant::now());
     }
 }
