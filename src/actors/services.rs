@@ -28,7 +28,7 @@ use crate::domain::remote::Repositories;
 use crate::domain::run::Attempt;
 use crate::execution::Launcher;
 use crate::gpus::Pool;
-use crate::guardian::{AttemptDir, Retention};
+use crate::guardian::{AttemptDir, Retention, Spares};
 use crate::ids::IdSource;
 use crate::notify::Sender;
 use crate::process::Probes;
@@ -120,6 +120,8 @@ pub(crate) struct Services {
     pub keeps_leases: bool,
     pub keep_awake: bool,
     pub test_hook: Option<ActorTestHook>,
+    /// Those of this worker's slot. Absent without guardians.
+    pub spares: Option<Arc<Spares>>,
     /// Where the directories of attempts are: this worker's slot, then those that dead workers left. Empty without guardians.
     pub slots: Vec<Slot>,
     /// The slots of workers that died after this one had started.

@@ -15,7 +15,7 @@ use crate::domain::run::Attempt;
 use crate::guardian::protocol::extension;
 use crate::guardian::{
     AttemptDir, Begun, ConnectError, ExitRecord, ForkServer, GapWatch, Guardian, GuardianEnd,
-    GuardianSpec, StartError, TASK_DIR, TaskDir, kill_leftovers,
+    GuardianSpec, Spares, StartError, TASK_DIR, TaskDir, kill_leftovers,
 };
 use crate::launch::failure;
 use crate::off_thread::off_thread;
@@ -33,6 +33,7 @@ pub(crate) struct GuardianLauncher {
     server: Arc<Server>,
     /// The slot of this worker, then the slots of dead workers.
     slots: Vec<PathBuf>,
+    spares: Arc<Spares>,
     log_cap: u64,
     cgroups: Cgroups,
     times: LeaseTimes,
@@ -51,7 +52,7 @@ impl GuardianLauncher {
     pub fn new(
         commands: Commands,
         program: GuardianProgram,
-        slots: Vec<PathBuf>,
+        (slots, spares): (Vec<PathBuf>, Arc<Spares>),
         log_cap: u64,
         cgroups: Cgroups,
         times: LeaseTimes,
@@ -61,7 +62,15 @@ impl GuardianLauncher {
         // Start the fork server now, so that the first task does not wait for it. If this fails, the first task tries
         // again and reports the error.
         drop(off_thread(move || early.get()));
-        GuardianLauncher { commands: Arc::new(commands), server, slots, log_cap, cgroups, times }
+        GuardianLauncher {
+            commands: Arc::new(commands),
+            server,
+            slots,
+            spares,
+            log_cap,
+            cgroups,
+            times,
+        }
     }
 }
 
@@ -92,7 +101,8 @@ impl Launcher for GuardianLauncher {
     fn launch(&self, start: TaskStart, mut orders: Orders) -> Launched {
         let (commands, server) = (Arc::clone(&self.commands), Arc::clone(&self.server));
         let slot = self.slots.first().cloned().unwrap_or_default();
-        let (log_cap, cgroups) = (self.log_cap, self.cgroups.clone());
+        let (log_cap, cgroups, spares) =
+            (self.log_cap, self.cgroups.clone(), Arc::clone(&self.spares));
         let lease_grace = Duration::from_secs_f64(self.times.grace);
         Box::pin(async move {
             if start.locks.len() > GuardianSpec::MOST_LOCKS {
@@ -110,8 +120,14 @@ impl Launcher for GuardianLauncher {
             if let Some(dir) = resumed.as_ref().or(task_dir.as_ref()) {
                 command.env.push((TASK_DIR.into(), dir.path().into()));
             }
-            let mut spec = GuardianSpec::new(command, orders.kill_deadline.now(), grace);
-            spec.lease_grace = lease_grace;
+            let kill_deadline = orders.kill_deadline.now();
+            let mut spec = GuardianSpec {
+                command,
+                kill_deadline,
+                grace,
+                lease_grace,
+                ..GuardianSpec::default()
+            };
             spec.timeout = settings.attempt_limit().map(Duration::from_secs_f64);
             spec.cgroup = cgroups.tasks;
             let memory = cgroups.memory.zip(settings.options().mem);
@@ -127,8 +143,16 @@ impl Launcher for GuardianLauncher {
                 task_dir.iter().try_for_each(make).map_err(|error| no_directory(&error))?;
                 // A guardian is idle only after a short task, so this one is probably short too.
                 let (idle, number) = (server.idle.take(), task.lease_attempts.into());
-                let dir = AttemptDir::create_with(&slot, &task.id, number, log_cap, idle.is_some())
-                    .map_err(|error| no_directory(&error))?;
+                let spare = idle.as_ref().and_then(|_| spares.take_for(&task.id));
+                let dir = AttemptDir::create_with(
+                    &slot,
+                    &task.id,
+                    number,
+                    log_cap,
+                    idle.is_some(),
+                    spare,
+                )
+                .map_err(|error| no_directory(&error))?;
                 if let Some(Err(error)) = agent.map(|agent| dir.set_agent(agent)) {
                     discard(dir);
                     return Err(no_directory(&error));
@@ -139,7 +163,7 @@ impl Launcher for GuardianLauncher {
                         .env
                         .push((extension::VARIABLE.into(), dir.extension_file().into()));
                 }
-                let inherited = std::mem::take(&mut spec.inherited);
+                let inherited = spec.command.inherit.variables().collect();
                 let begun = Begun::with(&server, &dir, &spec, inherited, memory, true, idle);
                 // The guardian holds the locks now. A copy here would still hold them after the task if this worker is
                 // frozen.

@@ -297,6 +297,7 @@ impl Runtime {
                 launch.inherit,
             ),
             worker_id: supervised.worker_id,
+            spares: supervised.spares,
             slots: supervised.slots,
             trees: supervised.trees,
             repositories,

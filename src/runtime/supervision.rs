@@ -13,7 +13,7 @@ use crate::execution::Launcher;
 use crate::execution::child::ChildLauncher;
 use crate::execution::guardian::{Cgroups, GuardianLauncher};
 use crate::execution::prepare::Commands;
-use crate::guardian::{Facility, Retention};
+use crate::guardian::{Facility, Retention, Spares};
 use crate::ids::IdSource;
 use crate::process::slot::{Slot, host_id};
 use crate::process::{GuardianProgram, Probes, cgroup};
@@ -27,6 +27,7 @@ use crate::worktree::Trees;
 pub(crate) struct Supervised {
     pub launcher: Arc<dyn Launcher>,
     pub worker_id: String,
+    pub spares: Option<Arc<Spares>>,
     pub slots: Vec<Slot>,
     pub trees: Option<Trees>,
     pub retention: Retention,
@@ -77,6 +78,7 @@ pub(crate) fn supervise(
         return Ok(Supervised {
             launcher: Arc::new(ChildLauncher::new(commands)),
             worker_id: format!("host:{}", ids.incarnation()),
+            spares: None,
             slots: Vec::new(),
             trees: None,
             retention: Retention::default(),
@@ -104,6 +106,7 @@ pub(crate) fn supervise(
     }
     let worker_id = format!("{host}:{}", ids.incarnation());
     slot.enlist(&worker_id).map_err(unusable)?;
+    let spares = Arc::new(Spares::of(slot.path()));
     let mut slots = slot.take_orphans().map_err(unusable)?;
     slots.insert(0, slot);
     let paths = slots.iter().map(|slot| slot.path().to_owned()).collect();
@@ -123,10 +126,18 @@ pub(crate) fn supervise(
     let times = LeaseTimes::of(config.queue.lease_ttl);
     let cgroups = Cgroups { tasks: cgroup, memory: cgroup::memory_parent() };
     let enforces_memory = cgroups.memory.is_some();
-    let launcher = GuardianLauncher::new(commands, program, paths, *log_cap, cgroups, times);
+    let launcher = GuardianLauncher::new(
+        commands,
+        program,
+        (paths, Arc::clone(&spares)),
+        *log_cap,
+        cgroups,
+        times,
+    );
     Ok(Supervised {
         launcher: Arc::new(launcher),
         worker_id,
+        spares: Some(spares),
         slots,
         trees: Some(Trees::new(state_dir, &store_id)),
         retention: *retention,

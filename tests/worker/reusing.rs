@@ -1,5 +1,7 @@
 //! Guardians that serve one short task after another.
 
+use std::collections::BTreeSet;
+use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
 use testkit::bench::{Bench, on_sqlite};
@@ -167,8 +169,7 @@ fn a_reused_guardian_reports_a_program_that_cannot_be_executed() {
     on_sqlite(|bench| {
         let program = bench.file("broken");
         std::fs::write(&program, "#!/no/such/interpreter\n").unwrap();
-        std::fs::set_permissions(&program, std::os::unix::fs::PermissionsExt::from_mode(0o755))
-            .unwrap();
+        std::fs::set_permissions(&program, PermissionsExt::from_mode(0o755)).unwrap();
         let program = program.to_str().unwrap();
         let words = ["submit", "command", "--allow-command", program, "--", program];
         let submit_both = |_| (submit(bench, &[], "true"), printed(bench, &words));
@@ -247,5 +248,36 @@ fn of_a_task_without_output_only_the_exit_record_is_kept() {
         }
         let report = bench.program(["doctor"]).output().unwrap().stdout;
         assert!(!String::from_utf8_lossy(&report).contains("is missing"));
+    });
+}
+
+#[test]
+fn silent_tasks_share_the_files_of_an_attempt_and_no_directory_of_their_own() {
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let note = r#"stat -c '%i %a' "$LEASEHOLD_TASK_DIR" >> directories
+            stat -Lc '%i %w' $(ls -l /proc/$PPID/fd | grep -o '/.*guard.lock') >> lock-files"#;
+            let ids = [(); 8].map(|()| submit(bench, &[], note));
+            let changing = submit(bench, &[], r#"chmod 755 "$LEASEHOLD_TASK_DIR""#);
+            let writing = submit(bench, &[], r#"echo 1 > "$LEASEHOLD_TASK_DIR/checkpoint""#);
+            run_all(bench);
+            let distinct =
+                |name, skipped| BTreeSet::from_iter(bench.lines(name).split_off(skipped)).len();
+            // The first task has a new guardian. An attempt may begin before the one before it is put away.
+            assert_eq!(distinct("directories", 1), ids.len() - 1);
+            assert!(distinct("lock-files", 1) < ids.len() - 1);
+            for id in ids.iter().chain([&changing]) {
+                let files = files_of(bench, id);
+                assert!(
+                    files.iter().all(|file| file.to_string_lossy().contains("/kept/")),
+                    "{files:?}"
+                );
+                let record = files.iter().find(|file| file.ends_with("exit.json")).unwrap();
+                let mode = record.parent().unwrap().metadata().unwrap().permissions().mode();
+                assert_eq!(mode & 0o777, 0o700);
+            }
+            let is_checkpoint = |file: &PathBuf| file.ends_with(format!("{writing}/checkpoint"));
+            assert!(files_of(bench, &writing).iter().any(is_checkpoint));
+        });
     });
 }

@@ -27,7 +27,7 @@ use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::execution::guardian::keep;
 use crate::execution::{LaunchFailure, TaskEnd};
-use crate::guardian::{AttemptDir, Findings, TaskDir};
+use crate::guardian::{AttemptDir, Findings, Spares, TaskDir};
 use crate::launch::{LI_NOT_FOUND, failure};
 use crate::off_thread::off_thread;
 use crate::runner::script::needs_runner;
@@ -141,6 +141,12 @@ pub(crate) async fn finish(
 
 /// Keeps the directory of an attempt, and returns its size in bytes. This blocks.
 fn put_away(services: &Services, attempt: &Attempt, has_task_ended: bool) -> u64 {
+    let spares = services.spares.as_ref().filter(|_| has_task_ended);
+    let keep_only_record =
+        |all: &Arc<Spares>| all.keep_only_record(&attempt.task_id, attempt.attempt.into());
+    if let Some(bytes) = spares.and_then(keep_only_record) {
+        return bytes;
+    }
     services.launcher.outcome_stored(attempt);
     let slots = services.slot_paths();
     // The launcher knows only the slots of its start.

@@ -1,7 +1,7 @@
 //! An attempt's directory: everything that a later worker needs to find the attempt.
 
 use std::fs::{DirBuilder, File};
-use std::io;
+use std::io::{self, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
@@ -62,6 +62,15 @@ struct Identity {
     token: Option<String>,
 }
 
+impl Identity {
+    /// Whether this is an earlier user of a [spare](super::Spares) directory. After a loss of power, its file may have the old contents.
+    fn is_stale_in(&self, path: &Path) -> bool {
+        let named = path.file_name().and_then(|name| attempt_in(name.to_str()?));
+        self.token.is_some()
+            && named.is_some_and(|(id, attempt)| (&id, attempt) != (&self.task_id, self.attempt))
+    }
+}
+
 /// The result of [`AttemptDir::list`].
 #[derive(Clone, Debug, Default)]
 pub struct AttemptDirs {
@@ -90,16 +99,18 @@ impl AttemptDir {
     /// # Errors
     /// `WouldBlock` if a guardian lives in the old directory. A directory that could not be finished is removed.
     pub fn create(slot: &Path, task_id: &str, attempt: i64, log_cap: u64) -> io::Result<Self> {
-        Self::create_with(slot, task_id, attempt, log_cap, false)
+        Self::create_with(slot, task_id, attempt, log_cap, false, None)
     }
 
-    /// As [`create`](Self::create). With `is_deferred`, the guardian will create files only when they are needed.
+    /// As [`create`](Self::create). With `is_deferred`, the guardian will create files only when they are needed. Only such
+    /// an attempt may get a [`spare`](super::Spares) directory.
     pub(crate) fn create_with(
         slot: &Path,
         task_id: &str,
         attempt: i64,
         log_cap: u64,
         is_deferred: bool,
+        spare: Option<PathBuf>,
     ) -> io::Result<Self> {
         let (runs, name) = (slot.join(RUNS), directory_name(task_id, attempt));
         let (path, unfinished) = (runs.join(&name), runs.join(format!("{name}.{UNFINISHED}")));
@@ -107,11 +118,21 @@ impl AttemptDir {
         let (token, token_file) =
             if is_deferred { (Some(token), None) } else { (None, Some(token)) };
         let identity = Identity { task_id: task_id.to_owned(), attempt, mark, log_cap, token };
+        let text = serde_json::to_vec(&identity)?;
+        let dir = |path| Self { path, identity, is_format_1: false, is_recovered: false };
+        if let Some(spare) = spare {
+            match overwrite(&spare.join(IDENTITY), &text)
+                .and_then(|()| std::fs::rename(&spare, &path))
+            {
+                Ok(()) => return Ok(dir(path)),
+                Err(_) => drop(std::fs::remove_dir_all(&spare)),
+            }
+        }
 
         // Nothing is synced, since the directory is only needed until the next reboot. After a loss of power, the task is
         // requeued whether or not the directory can be read.
         let rename = || std::fs::rename(&unfinished, &path);
-        let made = make_files(&unfinished, token_file, &serde_json::to_vec(&identity)?);
+        let made = make_files(&unfinished, token_file, &text);
         let made = made.and_then(|()| match rename() {
             // After the store was restored from a backup, the same attempt begins again.
             Err(_) if path.exists() => Self::remove_at(&path).and_then(|()| rename()),
@@ -120,7 +141,7 @@ impl AttemptDir {
         if made.is_err() {
             let _ = std::fs::remove_dir_all(&unfinished);
         }
-        made.map(|()| Self { path, identity, is_format_1: false, is_recovered: false })
+        made.map(|()| dir(path))
     }
 
     /// Finds the directory of an attempt.
@@ -159,13 +180,23 @@ impl AttemptDir {
     /// The directory does not say which attempt it belongs to.
     pub fn open(path: &Path) -> io::Result<Self> {
         let file = path.join(IDENTITY);
+        let mut was_read = false;
         let read = std::fs::read(&file).and_then(|bytes| {
-            let identity = serde_json::from_slice(&bytes).map_err(|_| {
-                io::Error::new(io::ErrorKind::InvalidData, format!("{} is damaged", file.display()))
-            })?;
+            was_read = true;
+            let identity = serde_json::from_slice::<Identity>(&bytes).ok();
+            let identity =
+                identity.filter(|identity| !identity.is_stale_in(path)).ok_or_else(|| {
+                    io::Error::new(
+                        io::ErrorKind::InvalidData,
+                        format!("{} is damaged", file.display()),
+                    )
+                })?;
             let is_format_1 = bytes.starts_with(br#"{"run_id""#);
             Ok(Self { path: path.to_owned(), identity, is_format_1, is_recovered: false })
         });
+        // The file may have passed to another attempt while it was read.
+        let read =
+            read.or_else(|error| Err(file.metadata().err().filter(|_| was_read).unwrap_or(error)));
         read.or_else(|error| match damage::is_damage(&error) {
             true => Self::recover(path).ok_or(error),
             false => Err(error),
@@ -428,6 +459,14 @@ fn make_files(path: &Path, token: Option<String>, identity: &[u8]) -> io::Result
     disk::write(&path.join(LOCK), b"")?;
     token.map(|token| disk::write(&path.join(TOKEN), token.as_bytes())).transpose()?;
     disk::write(&path.join(IDENTITY), identity).map(drop)
+}
+
+/// Replaces the JSON in a file. After a truncation, ext4 would write the file to the disk at once.
+fn overwrite(path: &Path, text: &[u8]) -> io::Result<()> {
+    let mut file = File::options().write(true).open(path)?;
+    let mut padded = text.to_vec();
+    padded.resize(text.len().max(file.metadata()?.len() as usize), b' ');
+    file.write_all(&padded)
 }
 
 fn try_lock_guard(path: &Path) -> io::Result<Option<GuardLock>> {

@@ -81,6 +81,7 @@ impl Begun {
             prepared.env.insert(name.into(), value.into());
         }
         let body = encode(dir, spec, &prepared, memory, may_stay)?;
+        prepared.drop_environment();
         if body.len() as u64 > MAX_SPEC_BYTES {
             // The kernel would refuse it with the same error.
             return Err(prepared.exec_error(Errno::TOOBIG.into()).into());

@@ -52,6 +52,8 @@ pub(crate) struct Prepared {
     pub(crate) argv: Vec<OsString>,
     /// The whole environment.
     pub(crate) env: BTreeMap<OsString, OsString>,
+    /// The size of an environment that was dropped.
+    dropped_bytes: usize,
     cwd: Option<PathBuf>,
 }
 
@@ -83,7 +85,18 @@ impl Prepared {
                 *argument = path.into();
             }
         }
-        Ok(Self { program, argv, env, cwd: command.cwd.clone() })
+        Ok(Self { program, argv, env, dropped_bytes: 0, cwd: command.cwd.clone() })
+    }
+
+    /// Keeps only what errors need. Another thread would take much longer to free the variables.
+    pub(crate) fn drop_environment(&mut self) {
+        self.dropped_bytes = self.environment_bytes();
+        self.env.clear();
+    }
+
+    fn environment_bytes(&self) -> usize {
+        let sizes = self.env.iter().map(|(name, value)| name.len() + value.len() + 2);
+        self.dropped_bytes + sizes.sum::<usize>()
     }
 
     /// Returns the error of a start that failed at this step. Nothing if there is no task to blame.
@@ -113,7 +126,7 @@ impl Prepared {
     pub(crate) fn exec_error(&self, source: io::Error) -> SpawnError {
         let longest = self.argv.iter().map(|argument| argument.len()).max().unwrap_or(0);
         let total = self.argv.iter().map(|argument| argument.len() + 1).sum::<usize>()
-            + self.env.iter().map(|(name, value)| name.len() + value.len() + 2).sum::<usize>();
+            + self.environment_bytes();
         let fault = exec_fault(&self.program, self.cwd.as_deref(), (longest, total), &source);
         SpawnError::new(fault, Some(source))
     }
@@ -191,6 +204,7 @@ mod tests {
             program: "/bin/sh".into(),
             argv: ["name", "-c", script].map(Into::into).into(),
             env: [("WORDS".into(), "a=b c".into())].into(),
+            dropped_bytes: 0,
             cwd: Some("/proc".into()),
         };
         let (output, writer) = io::pipe().unwrap();
