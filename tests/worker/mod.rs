@@ -13,6 +13,7 @@ mod bad_gpus;
 mod batch_shells;
 mod batch_templates;
 mod batches;
+mod budget;
 mod chatting;
 mod clocks;
 mod comparing;
