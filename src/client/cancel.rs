@@ -6,6 +6,7 @@ use std::sync::Arc;
 use futures_util::future::join;
 
 use super::Queue;
+use super::brief::Brief;
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
 use crate::domain::erased::Sort;
@@ -14,8 +15,7 @@ use crate::domain::transition::{Principal, TransitionRefusal};
 use crate::environment::cleanup;
 use crate::error::Error;
 use crate::store::ops::{
-    Cancel, CancelOutcome, CancelTasks, Cancelled, members_among, waiting_dependents,
-    waiting_members,
+    Cancel, CancelOutcome, CancelTasks, Cancelled, member_ids, members_among, waiting_dependents,
 };
 use crate::store::sets::TASKS_PER_TRANSACTION;
 
@@ -91,7 +91,7 @@ impl Queue {
         if selection.words.is_none() && statuses.is_empty() {
             selection = selection.unfinished();
         }
-        let mut tasks = self.select_labelled(&selection).await?;
+        let mut tasks = self.candidates(&selection).await?;
         if selection.words.is_some() && statuses.is_empty() {
             self.add_merges(&mut tasks).await?;
         }
@@ -104,13 +104,15 @@ impl Queue {
             it.is_named && !going_on.contains(&it.task.id) || it.is_admitted && !has_ended(it)
         });
         let mut report = CancelReport::default();
-        for Selected { task, label, .. } in tasks.extract_if(.., |selected| !selected.is_admitted) {
-            report.left_out.push(LeftOut::new(label, LeftOutReason::NotSelected(task.status)));
+        for Selected { task, .. } in tasks.extract_if(.., |selected| !selected.is_admitted) {
+            report
+                .left_out
+                .push(LeftOut::new(task.label(), LeftOutReason::NotSelected(task.status)));
         }
-        for Selected { label, passed_over, .. } in
+        for Selected { task, passed_over, .. } in
             tasks.extract_if(.., |selected| selected.passed_over.is_some())
         {
-            report.skipped.extend(passed_over.map(|reason| LeftOut::new(label, reason)));
+            report.skipped.extend(passed_over.map(|reason| LeftOut::new(task.label(), *reason)));
         }
         tasks.sort_with(|Selected { task: a, .. }, Selected { task: b, .. }| {
             a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
@@ -133,16 +135,19 @@ impl Queue {
         let apart = self.apart_if(tasks.len() > TASKS_PER_TRANSACTION);
         let beside = async {
             // A failed read only shortens the report, and a worker's sweep also releases snapshots.
-            let submitters =
-                apart.submitters(ids().filter(|_| self.identity().is_some()).collect()).await;
-            (
-                submitters.unwrap_or_default(),
-                apart.snapshots(ids().collect()).await.unwrap_or_default(),
-            )
+            let mut submitters = HashMap::new();
+            for chunk in tasks.chunks(TASKS_PER_TRANSACTION) {
+                let Some(own) = self.identity() else { break };
+                let ids = chunk.iter().map(|one| one.task.id.clone()).collect();
+                let found = apart.submitters(ids).await.unwrap_or_default();
+                submitters.extend(found.into_iter().filter(|(_, submitter)| submitter != own));
+            }
+            (submitters, apart.snapshots(ids().collect()).await.unwrap_or_default())
         };
         let (outcomes, (submitters, snapshots)) =
             join(self.cancel_all(&tasks, &batches, statuses, by), beside).await;
-        for (Selected { label, is_named, .. }, outcome) in tasks.into_iter().zip(outcomes?) {
+        for (Selected { task, is_named, .. }, outcome) in tasks.into_iter().zip(outcomes?) {
+            let label = TaskRef { id: task.id, name: task.name };
             let reason = match outcome {
                 CancelOutcome::Cancelled => {
                     report.cancelled.push(label);
@@ -189,12 +194,10 @@ impl Queue {
         let mut seen: HashSet<String> = tasks.iter().map(|one| one.task.id.clone()).collect();
         merges.retain(|(merge, _)| !merge.has_ended() && seen.insert(merge.id.clone()));
         let labels = self.labels(merges.iter().map(|(merge, _)| merge.id.clone()).collect()).await;
-        tasks.extend(
-            merges.into_iter().zip(labels).map(|((task, is_named), label)| Selected {
-                is_named,
-                ..Selected::of(task, label)
-            }),
-        );
+        tasks.extend(merges.into_iter().zip(labels).map(|((task, is_named), label)| Selected {
+            is_named,
+            ..Selected::of(Brief::of(task, label.name, false))
+        }));
         Ok(())
     }
 
@@ -220,7 +223,7 @@ impl Queue {
         let selected: HashSet<&str> = tasks.iter().map(|one| one.task.id.as_str()).collect();
         let mut whole = Vec::new();
         for id in batches.iter().flatten().collect::<BTreeSet<_>>() {
-            let waiting = self.read(waiting_members(id.to_string())).await?;
+            let waiting = self.read(member_ids(id.to_string(), Status::WAITING.into())).await?;
             if !waiting.is_empty() && waiting.iter().all(|id| selected.contains(id.as_str())) {
                 whole.push(id.to_string());
             }

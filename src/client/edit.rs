@@ -9,7 +9,7 @@ use crate::domain::spec::{EditRefusal, Patch};
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
-use crate::store::ops::{BatchEdit, Edit, EditTasks, Edited, Submit};
+use crate::store::ops::{BatchEdit, Edit, EditTasks, Edited, PackedEdit, Submit};
 
 impl Queue {
     /// Changes a task that has not started. Only the fields that the patch has change.
@@ -93,7 +93,7 @@ impl Queue {
         new: Submit,
         priority: Option<i32>,
     ) -> Result<Edited, Error> {
-        let edits = vec![self.edit_of(id, new, priority).await?];
+        let edits = vec![self.edit_of(id, new, priority).await?.packed(None)];
         let snapshots = self.snapshots(vec![id.to_owned()]).await?;
         let edited = self.store_edits(edits, Vec::new(), self.shared.clock.now()).await?.pop();
         self.release_paths(snapshots).await;
@@ -111,11 +111,11 @@ impl Queue {
 
     async fn store_edits(
         &self,
-        edits: Vec<Edit>,
+        edits: Vec<PackedEdit>,
         batches: Vec<BatchEdit>,
         at: f64,
     ) -> Result<Vec<Edited>, Error> {
-        let has_start = edits.iter().any(|edit| edit.settings.when.not_before.is_some());
+        let has_start = edits.iter().any(PackedEdit::has_start);
         let transition_ids =
             edits.iter().filter(|_| has_start).map(|_| self.shared.ids.transition_id()).collect();
         let by = self.identity().unwrap_or("edit").to_owned();

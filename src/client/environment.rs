@@ -21,6 +21,7 @@ use crate::process::disk;
 use crate::process::slot::state_dir_of;
 use crate::store::Run;
 use crate::store::ops::{Edited, list_tasks, snapshots_of};
+use crate::store::sets::TASKS_PER_TRANSACTION;
 
 /// How messages name the shell that supplies variables, if that is not the one in which the user types.
 pub static SHELL_NAME: OnceLock<String> = OnceLock::new();
@@ -102,11 +103,11 @@ impl Queue {
 
     /// The snapshots of these tasks, each once.
     pub(super) async fn snapshots(&self, task_ids: Vec<String>) -> Result<Vec<String>, Error> {
-        let mut paths: Vec<String> =
-            self.read(snapshots_of(task_ids)).await?.into_values().collect();
-        paths.sort_unstable();
-        paths.dedup();
-        Ok(paths)
+        let mut paths = BTreeSet::new();
+        for ids in task_ids.chunks(TASKS_PER_TRANSACTION) {
+            paths.extend(self.read(snapshots_of(ids.to_vec())).await?.into_values());
+        }
+        Ok(paths.into_iter().collect())
     }
 
     /// Gives a new task its own copy of the snapshot that it has inherited, with erased values from `caller`.

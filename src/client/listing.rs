@@ -1,6 +1,5 @@
 //! Lists of tasks and their counts. Both come from one filter, so that they agree.
 
-use std::collections::HashSet;
 use std::fmt;
 
 use super::Queue;
@@ -303,7 +302,7 @@ impl Queue {
             _ => {
                 let mut tasks = Box::pin(self.list(filter, None, MOST_COUNTED)).await?.tasks;
                 if let Some(submitter) = submitter {
-                    self.keep_submitted(&mut tasks, submitter, &HashSet::new()).await?;
+                    self.keep_submitted(&mut tasks, submitter).await?;
                 }
                 if let Some(host) = host {
                     self.keep_on_host(&mut tasks, host).await?;

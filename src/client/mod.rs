@@ -3,6 +3,7 @@
 mod batch_overview;
 pub(crate) mod batches;
 pub(crate) mod billing;
+mod brief;
 mod cancel;
 mod changes;
 mod concurrency;

@@ -129,7 +129,7 @@ impl Queue {
             if is_pause && running.contains(&one.task.id) {
                 report.leave_out(one, LeftOutReason::Started);
             } else if changed.contains(&one.task.id) {
-                report.changed.push(one.label.clone());
+                report.changed.push(one.task.label());
             }
         }
         Ok(report)

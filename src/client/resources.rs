@@ -24,7 +24,7 @@ impl Sizes {
         sizes
     }
 
-    fn add(&mut self, settings: &TaskSettings, count: usize) {
+    pub fn add(&mut self, settings: &TaskSettings, count: usize) {
         let size = (settings.gpus.unwrap_or(0) as usize, settings.options().amounts());
         if size != Default::default() {
             *self.0.entry(size).or_default() += count;

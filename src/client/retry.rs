@@ -18,7 +18,6 @@ use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
 use super::worktrees::Origins;
 use super::{Draft, NewTask, Queue};
-use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::batch::Columns;
 use crate::domain::capability::is_paused;
 use crate::domain::pruning::Pruning;
@@ -348,32 +347,31 @@ impl Queue {
         // A cancel that was cut short must not take the retries along.
         self.settle_batches().await?;
         let discarded = self.read(crate::store::ops::discarded()).await?;
-        for Selected { task, label, is_named, of_batch, is_admitted, passed_over, .. } in
-            self.select_labelled(&selection).await?
+        for Selected { task, is_named, of_batch, is_admitted, passed_over, .. } in
+            self.candidates(&selection).await?
         {
+            let label = task.label();
             let is_completed = task.status == Status::Completed.as_str();
             if !is_admitted {
                 report.left_out.push(LeftOut::new(label, LeftOutReason::NotSelected(task.status)));
             } else if let Some(reason) = passed_over {
-                report.skipped.push(LeftOut::new(label, reason));
+                report.skipped.push(LeftOut::new(label, *reason));
             } else if is_named {
-                check_retryable(&task)?;
+                task.row.as_deref().map(check_retryable).transpose()?;
                 named.push(label);
             } else if discarded.contains(&task.id) {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Discarded));
-            } else if task.schedule_id.is_some() {
+            } else if task.is_scheduled {
                 // lionagi's scheduler creates the next task itself.
-            } else if check_retryable(&task).is_err() {
+            } else if !task.state().is_some_and(Status::is_terminal) {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Unfinished));
             } else if is_completed && selection.statuses.is_empty() {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Ended(Status::Completed)));
-            } else if selection.statuses.is_empty()
-                && task.agent_outcome() == Some(AgentOutcome::Question)
-            {
+            } else if selection.statuses.is_empty() && task.is_question {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::AwaitsReply));
             } else if of_batch.is_some()
                 && selection.statuses.is_empty()
-                && let Some(status) = task.state().filter(|_| !is_failure(&task))
+                && let Some(status) = task.state().filter(|_| !task.is_failure)
             {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::NoFailure(status)));
             } else {
@@ -835,14 +833,6 @@ fn variables_for(
         true
     });
     env
-}
-
-/// Whether a task has failed, or was cancelled because others did.
-fn is_failure(task: &Run) -> bool {
-    let is = |code: ReasonCode| task.status_reason_code.as_deref() == Some(code.as_str());
-    matches!(task.state(), Some(Status::Failed | Status::TimedOut))
-        || is(ReasonCode::HALTED)
-        || is(ReasonCode::AFTER_FAILED)
 }
 
 /// The error for a task that was given by its id or name.

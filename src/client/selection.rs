@@ -4,14 +4,16 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use super::Queue;
+use super::brief::Brief;
 use super::find::{MIN_PREFIX, Named};
 use super::left_out::{ChangeReport, LeftOut, LeftOutReason, TaskRef};
+use crate::domain::erased::Sort;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
 use crate::store::ops::{
-    Preference, batch_names, earlier_tries, names_of, retried_among, tasks_named, tasks_with,
+    Preference, batch_names, member_ids, names_of, retried_among, tasks_named, tasks_with,
 };
 
 /// The tasks that an operation applies to.
@@ -43,6 +45,8 @@ pub struct Selection {
     with_earlier_tries: bool,
     /// Whether a name, a pattern or a batch stands for all turns of its work.
     with_turns: bool,
+    /// Whether each [`Brief`] keeps its row.
+    with_rows: bool,
     submitter: Option<SubmitterFilter>,
     /// Whether a change by pattern passes over the tasks of others if one's own match.
     pub(super) prefers_own: bool,
@@ -61,6 +65,7 @@ impl Selection {
             statuses_in_batches: Vec::new(),
             with_earlier_tries: false,
             with_turns: false,
+            with_rows: false,
             submitter: None,
             prefers_own: true,
         }
@@ -138,6 +143,10 @@ impl Selection {
         Selection { with_turns: self.words.is_some(), ..self.clone() }
     }
 
+    pub(super) fn with_rows(&self) -> Selection {
+        Selection { with_rows: true, ..self.clone() }
+    }
+
     /// Whether a batch stands for all of its tasks.
     pub(super) fn has_whole_batches(&self) -> bool {
         self.statuses.is_empty() && self.since.is_none() && self.older_than.is_none()
@@ -153,13 +162,8 @@ impl Selection {
         Ok(())
     }
 
-    fn admits(&self, task: &Run, now: f64) -> bool {
-        let status = task.state();
-        let time = match status.is_some_and(Status::is_terminal) {
-            // lionagi's worker stores no `ended_at`.
-            true => task.ended_at.or(task.updated_at).unwrap_or(task.created_at),
-            false => task.created_at,
-        };
+    fn admits(&self, task: &Brief, now: f64) -> bool {
+        let (status, time) = (task.state(), task.time);
         (self.statuses.is_empty() || status.is_some_and(|status| self.statuses.contains(&status)))
             && self.since.is_none_or(|seconds| time >= now - seconds)
             && self.older_than.is_none_or(|seconds| time <= now - seconds)
@@ -168,8 +172,7 @@ impl Selection {
 
 /// A task that a selection refers to.
 pub(super) struct Selected {
-    pub task: Run,
-    pub label: TaskRef,
+    pub task: Brief,
     /// Whether it was given by its id or name.
     pub is_named: bool,
     /// Whether it was given by its id, which means one turn.
@@ -181,14 +184,13 @@ pub(super) struct Selected {
     /// Whether it meets the conditions on status and time.
     pub is_admitted: bool,
     /// Why a change must skip it.
-    pub passed_over: Option<LeftOutReason>,
+    pub passed_over: Option<Box<LeftOutReason>>,
 }
 
 impl Selected {
-    pub fn of(task: Run, label: TaskRef) -> Selected {
+    pub fn of(task: Brief) -> Selected {
         Selected {
             task,
-            label,
             is_named: false,
             is_by_id: false,
             of_batch: None,
@@ -203,7 +205,7 @@ impl ChangeReport {
     pub(super) fn leave_out(&mut self, one: &Selected, reason: LeftOutReason) {
         let is_mistake = one.is_named || matches!(reason, LeftOutReason::Refused(_));
         let list = if is_mistake { &mut self.left_out } else { &mut self.skipped };
-        list.push(LeftOut::new(one.label.clone(), reason));
+        list.push(LeftOut::new(one.task.label(), reason));
     }
 }
 
@@ -215,20 +217,8 @@ impl Queue {
     /// [`Queue::find`]. [`Error::Argument`] for a negative duration, and for the id of a task that has another submitter than
     /// the selection.
     pub async fn select(&self, selection: &Selection) -> Result<Vec<Run>, Error> {
-        let tasks = self.candidates(selection).await?.into_iter();
-        Ok(tasks.filter(|task| task.is_admitted).map(|selected| selected.task).collect())
-    }
-
-    /// As [`Queue::select`], with names, and with the tasks that are given by id or name but fail a condition.
-    pub(super) async fn select_labelled(
-        &self,
-        selection: &Selection,
-    ) -> Result<Vec<Selected>, Error> {
-        let mut tasks = self.candidates(selection).await?;
-        let labels =
-            self.labels(tasks.iter().map(|selected| selected.task.id.clone()).collect()).await;
-        tasks.iter_mut().zip(labels).for_each(|(selected, label)| selected.label = label);
-        Ok(tasks)
+        let tasks = self.candidates(&selection.with_rows()).await?.into_iter();
+        Ok(tasks.filter(|one| one.is_admitted).filter_map(|one| Some(*one.task.row?)).collect())
     }
 
     /// Selects the unfinished tasks for a change. The others are left out if they are given by id or name.
@@ -241,14 +231,14 @@ impl Queue {
         if selection.words.is_none() && selection.statuses.is_empty() {
             selection = selection.unfinished();
         }
-        let mut tasks = self.select_labelled(&selection).await?;
+        let mut tasks = self.candidates(&selection).await?;
         tasks.retain_mut(|one| {
             let ended = one.task.state().filter(|status| status.is_terminal());
             let reason = match ended {
                 Some(_) if !one.is_named => return false,
                 Some(status) => LeftOutReason::Ended(status),
                 None if !one.is_admitted => LeftOutReason::NotSelected(one.task.status.clone()),
-                None if let Some(reason) = one.passed_over.take() => reason,
+                None if let Some(reason) = one.passed_over.take() => *reason,
                 None => return true,
             };
             report.leave_out(one, reason);
@@ -274,18 +264,21 @@ impl Queue {
         }
     }
 
-    async fn candidates(&self, selection: &Selection) -> Result<Vec<Selected>, Error> {
+    /// As [`Queue::select`], with the tasks that are given by id or name but fail a condition.
+    pub(super) async fn candidates(&self, selection: &Selection) -> Result<Vec<Selected>, Error> {
         selection.check()?;
         let (mut tasks, mut named, mut matched) = (Vec::new(), HashSet::new(), HashSet::new());
         let (mut wanted, mut passed_over) = (HashSet::new(), HashMap::new());
         let mut batches = HashMap::new();
         let mut by_id: HashSet<String> = selection.ids.iter().cloned().collect();
         let preference = || self.preference_of(selection);
+        let briefs = |ids| self.briefs(ids, selection.with_rows);
         if selection.words.is_none() {
-            tasks = self.read(tasks_with(selection.statuses.clone())).await?;
+            let ids = self.read(tasks_with(selection.statuses.clone())).await?;
+            tasks = oldest_first(briefs(ids).await?);
         }
         if !selection.ids.is_empty() {
-            tasks = self.tasks_by_id(selection.ids.clone()).await?;
+            tasks = briefs(selection.ids.clone()).await?;
             matched.extend(selection.ids.iter().cloned());
         }
         for word in selection.words.iter().flatten() {
@@ -295,7 +288,9 @@ impl Queue {
                     let is_id =
                         task.id == *word || word.len() >= MIN_PREFIX && task.id.starts_with(word);
                     by_id.extend(is_id.then(|| task.id.clone()));
-                    tasks.push(*task);
+                    let name =
+                        self.labels(vec![task.id.clone()]).await.pop().and_then(|it| it.name);
+                    tasks.push(Brief::of(*task, name, true));
                     continue;
                 }
                 Ok(Named::Batch(batch)) => {
@@ -311,7 +306,8 @@ impl Queue {
                 return Err(missing);
             }
             let pattern: Vec<char> = word.chars().collect();
-            let matching = self.read(tasks_named(move |name| matches(&pattern, name))).await?;
+            let ids = self.read(tasks_named(move |name| matches(&pattern, name))).await?;
+            let matching = oldest_first(briefs(ids).await?);
             if matching.is_empty() {
                 return Err(missing);
             }
@@ -322,13 +318,11 @@ impl Queue {
                 .into_iter()
                 .map(|(id, name)| (id, LeftOutReason::OtherSubmitter(name)))
                 .collect();
-            let mut own = matching
-                .iter()
-                .filter(|task| task.is_work() && !others.contains_key(&task.id))
-                .cloned()
-                .collect();
+            let own = matching.iter().filter(|task| task.is_work && !others.contains_key(&task.id));
+            let mut own = Vec::from_iter(own.map(|task| task.id.clone()));
             if let Some(submitter) = &selection.submitter {
-                self.keep_submitted(&mut own, submitter, &HashSet::new()).await?;
+                let others = self.not_submitted_by(&own, submitter).await?;
+                own.retain(|id| !others.contains(id));
             }
             others.extend(self.in_other_repositories(own).await?);
             wanted.extend(ids.iter().filter(|id| !others.contains_key(*id)).cloned());
@@ -337,24 +331,30 @@ impl Queue {
             tasks.extend(matching);
         }
         if let Some(submitter) = &selection.submitter {
-            self.keep_submitted(&mut tasks, submitter, &named).await?;
+            let ids = Vec::from_iter(tasks.iter().map(|task| task.id.clone()));
+            let others = self.not_submitted_by(&ids, submitter).await?;
+            if let Some(id) = named.intersection(&others).next() {
+                let given =
+                    format!("selected as one of {submitter}, who has not submitted it ({id})");
+                let rule = "leave out the submitter";
+                return Err(InvalidArgument { what: "the task", given, rule }.into());
+            }
+            tasks.retain(|task| !others.contains(&task.id));
         }
         let (now, mut seen) = (self.shared.clock.now(), HashSet::new());
-        let mut selected = Vec::new();
+        let mut selected = Vec::with_capacity(tasks.len());
         for task in tasks {
             let (is_named, is_admitted) = (named.contains(&task.id), selection.admits(&task, now));
-            let has_turns = selection.with_turns && task.has_prompt();
+            let has_turns = selection.with_turns && task.has_prompt;
             if (is_named || is_admitted || has_turns) && seen.insert(task.id.clone()) {
-                let label = TaskRef { id: task.id.clone(), name: None };
                 let batch = batches.remove(&task.id);
                 let is_wanted = is_named || batch.is_some() || wanted.contains(&task.id);
                 let of_batch = batch.filter(|_| !is_named && !matched.contains(&task.id));
-                let passed_over = passed_over.remove(&task.id).filter(|_| !is_wanted);
+                let passed_over = passed_over.remove(&task.id).filter(|_| !is_wanted).map(Box::new);
                 let is_by_id = by_id.contains(&task.id);
                 selected.push(Selected {
                     turn_of: None,
                     task,
-                    label,
                     is_named,
                     is_by_id,
                     of_batch,
@@ -364,12 +364,11 @@ impl Queue {
             }
         }
         if selection.with_turns {
-            for (at, task) in self.other_turns(&selected).await? {
-                let (label, is_admitted) =
-                    (TaskRef { id: task.id.clone(), name: None }, selection.admits(&task, now));
+            for (at, task) in self.other_turns(&selected, selection.with_rows).await? {
+                let is_admitted = selection.admits(&task, now);
                 let is_whole = selected[at].is_named || selected[at].of_batch.is_some();
                 let turn_of = is_whole.then(|| selected[at].task.id.clone());
-                selected.push(Selected { turn_of, is_admitted, ..Selected::of(task, label) });
+                selected.push(Selected { turn_of, is_admitted, ..Selected::of(task) });
             }
             selected.retain(|one| one.is_named || one.is_admitted);
         }
@@ -385,18 +384,32 @@ impl Queue {
         &self,
         id: String,
         selection: &Selection,
-    ) -> Result<Vec<Run>, Error> {
-        if selection.with_earlier_tries {
-            let latest = self.tasks_of_batch(id, Vec::new()).await?;
-            let parents = latest.iter().filter_map(|task| task.chain_parent_id.clone()).collect();
-            let mut tasks = self.read(earlier_tries(parents)).await?;
-            tasks.extend(latest);
-            return Ok(tasks);
-        }
-        let Selection { statuses, statuses_in_batches, .. } = selection;
+    ) -> Result<Vec<Brief>, Error> {
+        let Selection { statuses, statuses_in_batches, with_earlier_tries, with_rows, .. } =
+            selection;
         let statuses = if statuses.is_empty() { statuses_in_batches } else { statuses };
-        self.tasks_of_batch(id, statuses.clone()).await
+        let statuses = if *with_earlier_tries { Vec::new() } else { statuses.clone() };
+        let latest = self.briefs(self.read(member_ids(id, statuses)).await?, *with_rows).await?;
+        if !with_earlier_tries {
+            return Ok(latest);
+        }
+        let parents = |tasks: &[Brief]| {
+            Vec::from_iter(tasks.iter().filter_map(|it| it.chain_parent_id.clone()))
+        };
+        let (mut tasks, mut ids) = (Vec::new(), parents(&latest));
+        while !ids.is_empty() {
+            let earlier = self.briefs(ids, *with_rows).await?;
+            ids = parents(&earlier);
+            tasks.extend(earlier);
+        }
+        tasks.extend(latest);
+        Ok(tasks)
     }
+}
+
+fn oldest_first(mut tasks: Vec<Brief>) -> Vec<Brief> {
+    tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
+    tasks
 }
 
 /// Whether a glob pattern matches the whole name.

@@ -96,27 +96,27 @@ impl Queue {
         Ok(others.map(|id| (id.clone(), submitters.get(id).cloned())).collect())
     }
 
-    /// Drops the tasks of other submitters. For one of the `named` tasks that is an error.
+    /// Drops the tasks of other submitters.
     pub(super) async fn keep_submitted(
         &self,
         tasks: &mut Vec<Run>,
         filter: &SubmitterFilter,
-        named: &HashSet<String>,
     ) -> Result<(), Error> {
-        let submitters =
-            self.submitters(tasks.iter().map(|task| task.id.clone()).collect()).await?;
-        let has = |id: &String| filter.matches(submitters.get(id).map(String::as_str));
-        if let Some(id) = named.iter().find(|id| !has(id)) {
-            let given = format!("selected as one of {filter}, who has not submitted it ({id})");
-            return Err(InvalidArgument {
-                what: "the task",
-                given,
-                rule: "leave out the submitter",
-            }
-            .into());
-        }
-        tasks.retain(|task| has(&task.id));
+        let ids = Vec::from_iter(tasks.iter().map(|task| task.id.clone()));
+        let others = self.not_submitted_by(&ids, filter).await?;
+        tasks.retain(|task| !others.contains(&task.id));
         Ok(())
+    }
+
+    /// Finds the tasks of other submitters.
+    pub(super) async fn not_submitted_by(
+        &self,
+        ids: &[String],
+        filter: &SubmitterFilter,
+    ) -> Result<HashSet<String>, Error> {
+        let submitters = self.submitters(ids.to_vec()).await?;
+        let is_other = |id: &&String| !filter.matches(submitters.get(*id).map(String::as_str));
+        Ok(ids.iter().filter(is_other).cloned().collect())
     }
 
     /// Groups the tasks of other submitters.

@@ -3,6 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
+use super::brief::Brief;
 use super::left_out::LeftOutReason;
 use super::selection::Selected;
 use super::{Queue, Selection};
@@ -52,9 +53,10 @@ impl Queue {
     pub(super) async fn other_turns(
         &self,
         selected: &[Selected],
-    ) -> Result<Vec<(usize, Run)>, Error> {
+        keeps_rows: bool,
+    ) -> Result<Vec<(usize, Brief)>, Error> {
         let is_work =
-            |one: &Selected| !one.is_by_id && one.passed_over.is_none() && one.task.has_prompt();
+            |one: &Selected| !one.is_by_id && one.passed_over.is_none() && one.task.has_prompt;
         let works = Vec::from_iter(
             selected
                 .iter()
@@ -79,7 +81,7 @@ impl Queue {
             owners.extend(own.map(|turn| (turn.clone(), at)));
         }
         selected.iter().for_each(|one| _ = owners.remove(&one.task.id));
-        let others = self.tasks_by_id(owners.keys().cloned().collect()).await?;
+        let others = self.briefs(owners.keys().cloned().collect(), keeps_rows).await?;
         Ok(others.into_iter().filter_map(|turn| Some((*owners.get(&turn.id)?, turn))).collect())
     }
 
@@ -103,14 +105,13 @@ impl Queue {
     /// Finds the matches of a pattern that lose to work in the current repository.
     pub(super) async fn in_other_repositories(
         &self,
-        works: Vec<Run>,
+        works: Vec<String>,
     ) -> Result<HashMap<String, LeftOutReason>, Error> {
         let here = self.checkouts();
         if works.is_empty() || here.0.is_empty() {
             return Ok(HashMap::new());
         }
-        let settings =
-            self.read(settings_of(works.into_iter().map(|task| task.id).collect())).await?;
+        let settings = self.read(settings_of(works)).await?;
         let homes =
             settings.into_iter().filter_map(|(id, it)| Some((id, Home::of(&it.settings.ok()?)?)));
         let (own, others): (Vec<_>, Vec<_>) = homes.partition(|(_, home)| here.has(home));
@@ -234,7 +235,7 @@ impl Queue {
             if !self.batch_with_id(batch.id().clone()).await?.has_ended() {
                 open.insert(batch.id().clone());
             } else if batch.home.is_some() {
-                let members = self.tasks_of_batch(batch.id().clone(), Vec::new()).await?;
+                let members = self.tasks_of_batch(batch.id().clone()).await?;
                 tasks.extend(members.into_iter().map(|task| (batch.id().clone(), task)));
             }
         }

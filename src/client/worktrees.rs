@@ -15,7 +15,6 @@ use crate::domain::worktree::{BranchPlace, Diff, Origin, TreeState, Worktree};
 use crate::environment::{Environment, undo_redirects};
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
-use crate::store::Run;
 use crate::store::ops::{
     ForgetTree, StoreWorktree, StoredResult, directory_user, foundations, has_open_reply,
     needed_bases, recent_settings, store_id, stored_diff, worktrees_of, worktrees_on_disk,
@@ -208,9 +207,9 @@ impl Queue {
         if trees.is_empty() {
             return Ok(plan);
         }
-        let tasks = self.select_labelled(selection).await?.into_iter();
+        let tasks = self.candidates(selection).await?.into_iter();
         let tasks = tasks.filter(|one| one.is_admitted && one.passed_over.is_none());
-        let tasks = tasks.map(|one| one.task).filter(Run::has_ended);
+        let tasks = tasks.map(|one| one.task).filter(|task| task.has_ended());
         let ended: HashSet<String> = tasks.map(|task| task.id).collect();
         // A failure that is removed too needs no directory. If the selection cannot be removed, all of its tasks stay.
         let Removable { task_ids, skipped } = self.removable(selection).await.unwrap_or_default();

@@ -35,8 +35,8 @@ use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    Member, RowResults, batch_members, count_stored_members, members_among, preferred_batch,
-    read_batch, recent_batches, row_results, tasks_with_ids,
+    Member, RowResults, batch_members, count_stored_members, member_ids, members_among,
+    preferred_batch, read_batch, recent_batches, row_results, tasks_with_ids,
 };
 use crate::store::sets::TASKS_PER_TRANSACTION;
 
@@ -232,14 +232,9 @@ impl Queue {
         Ok(tasks)
     }
 
-    /// The stored tasks of a batch, in order. No status means any.
-    pub(super) async fn tasks_of_batch(
-        &self,
-        id: String,
-        statuses: Vec<Status>,
-    ) -> Result<Vec<Run>, Error> {
-        let members = self.read(batch_members(id, statuses, 0, u32::MAX)).await?;
-        self.tasks_by_id(members.into_iter().map(|member| member.task_id).collect()).await
+    /// The stored tasks of a batch, in order.
+    pub(super) async fn tasks_of_batch(&self, id: String) -> Result<Vec<Run>, Error> {
+        self.tasks_by_id(self.read(member_ids(id, Vec::new())).await?).await
     }
 }
 

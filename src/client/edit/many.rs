@@ -22,7 +22,7 @@ use crate::domain::words::shortened;
 use crate::error::{Error, InvalidArgument};
 use crate::store::JsonText;
 use crate::store::ops::{
-    BatchEdit, Edit, Edited, batch_members, find_batch_row, members_among, settings_of,
+    BatchEdit, Edit, Edited, PackedEdit, batch_members, find_batch_row, members_among, settings_of,
 };
 use crate::store::sets::TASKS_PER_TRANSACTION;
 
@@ -95,17 +95,25 @@ impl Queue {
             files: OutputFiles::default(),
             snapshots: BTreeSet::new(),
         };
-        let (mut edits, mut refused) = (Vec::with_capacity(tasks.len()), Vec::new());
+        let (mut edits, mut edited) = (Vec::with_capacity(tasks.len()), Vec::new());
+        let (mut refused, mut bypassed, mut sizes) = (Vec::new(), Vec::new(), Sizes::default());
         for chunk in tasks.chunks(TASKS_PER_TRANSACTION) {
             let ids = || chunk.iter().map(|one| one.task.id.clone());
+            let runs = self.tasks_by_id(ids().collect()).await?;
+            let mut runs = runs.into_iter().peekable();
             let mut stored = self.read(settings_of(ids().collect())).await?;
             let filled = ids().filter(|_| patches.has_braces());
             let (members, rows) = self.read(members_among(filled.collect())).await?;
             let members: HashMap<_, _> = members.iter().map(|it| (&it.task_id, it)).collect();
             for one in chunk {
                 let id = &one.task.id;
+                let Some(task) = runs.next_if(|task| task.id == *id) else {
+                    report.leave_out(one, LeftOutReason::Removed);
+                    continue;
+                };
+                let has_begun = task.lease_attempts > 0;
                 let row = members.get(id).and_then(|it| Some((*it, rows.get(&it.batch_id)?)));
-                let draft = as_submitted(one.task.clone(), stored.remove(id)).map_err(Error::from);
+                let draft = as_submitted(task, stored.remove(id)).map_err(Error::from);
                 let draft = draft.and_then(|(task, _)| {
                     known.snapshots.extend(task.settings.snapshot.clone());
                     patches.apply(Draft::of(task), row, one.is_named, one.of_batch.is_some())
@@ -119,11 +127,16 @@ impl Queue {
                     Err(error) => Err(error),
                 };
                 match edit {
-                    Ok(edit) if patch.output_file.is_some() => {
-                        known.files.add(&edit.settings).map_err(Error::from)?;
-                        edits.push((one, edit));
+                    Ok(edit) => {
+                        if patch.output_file.is_some() {
+                            known.files.add(&edit.settings).map_err(Error::from)?;
+                        }
+                        let is_bypassed = patches.is_bypassed(&edit.settings, has_begun);
+                        bypassed.extend(is_bypassed.then(|| one.task.label()));
+                        sizes.add(&edit.settings, 1);
+                        edits.push(edit.packed(edits.last()));
+                        edited.push(one);
                     }
-                    Ok(edit) => edits.push((one, edit)),
                     Err(error) if one.is_named => return Err(error.into()),
                     Err(error) => refused.push((one, error)),
                 }
@@ -133,37 +146,33 @@ impl Queue {
             return Err(refused.swap_remove(0).1.into());
         }
         refused.into_iter().for_each(|(one, error)| report.leave_out(one, error.into()));
-        let named = |is: &dyn Fn(&Selected, &Edit) -> bool| {
-            TaskRef::list(
-                edits.iter().filter(|(one, edit)| is(one, edit)).map(|(one, _)| &one.label),
-            )
-        };
-        let bypassed =
-            named(&|one, edit| patches.is_bypassed(&edit.settings, one.task.lease_attempts > 0));
-        report.warnings.extend(bypassed.map(|names| format!("{names}: {BYPASSED}")));
+        report
+            .warnings
+            .extend(TaskRef::list(&bypassed).map(|names| format!("{names}: {BYPASSED}")));
         let host = patch.on_host.iter().filter_map(|name| name.parse().ok());
         report.warnings.extend(self.missing_hosts(host.collect()).await?);
         if patch.gpus.or(patch.cpus).is_some()
             || patch.mem.is_some()
             || !patch.size_texts.is_empty()
         {
-            let sizes = Sizes::of(edits.iter().map(|(_, edit)| &edit.settings));
             report.warnings.extend(self.size_warnings(&sizes).await?);
         }
         let is_next = patch.next == Some(true) && patch.after.is_none();
-        let delayed = named(&|one, _| is_next && one.task.state() != Some(Status::Queued));
+        let delayed =
+            edited.iter().filter(|one| is_next && one.task.state() != Some(Status::Queued));
+        let delayed = TaskRef::list(&Vec::from_iter(delayed.map(|one| one.task.label())));
         report.warnings.extend(delayed.map(|names| {
             format!(
                 "{names}: still waiting for a time or a dependency; after (--after 0s) ends a delay"
             )
         }));
         if let Some(template) = patches.template() {
-            let ids: Vec<String> = edits.iter().map(|(one, _)| one.task.id.clone()).collect();
+            let ids: Vec<String> = edited.iter().map(|one| one.task.id.clone()).collect();
             report.warnings.extend(self.dropped_columns(&ids, template).await?);
         }
         let batches = self.batch_edits(&tasks, &extended, patch, &patches, &mut report).await?;
         self.store_extended(extended, &mut report).await?;
-        self.store_all(edits, batches, at, &mut report).await?;
+        self.store_all(edited, edits, batches, at, &mut report).await?;
         self.release_paths(known.snapshots.into_iter().collect()).await;
         Ok(report)
     }
@@ -230,16 +239,16 @@ impl Queue {
 
     async fn store_all(
         &self,
-        edits: Vec<(&Selected, Edit)>,
+        tasks: Vec<&Selected>,
+        edits: Vec<PackedEdit>,
         batches: Vec<BatchEdit>,
         at: f64,
         report: &mut ChangeReport,
     ) -> Result<(), Error> {
-        let (tasks, edits): (Vec<_>, _) = edits.into_iter().unzip();
         for (one, result) in tasks.into_iter().zip(self.store_edits(edits, batches, at).await?) {
             let reason = match result {
                 Edited::Yes => {
-                    report.changed.push(one.label.clone());
+                    report.changed.push(one.task.label());
                     continue;
                 }
                 Edited::TooLate(Status::Running) => LeftOutReason::Started,
@@ -276,7 +285,7 @@ fn waiting_tasks(
         let given = "changed for a batch, or for several tasks".into();
         return Err(InvalidArgument { what: "the name", given, rule: "edit one task" }.into());
     }
-    let place = |one: &Selected| one.task.queued_at.unwrap_or(0.0);
+    let place = |one: &Selected| one.task.queued_at;
     tasks.sort_with(|a, b| place(a).total_cmp(&place(b)).then_with(|| a.task.id.cmp(&b.task.id)));
     Ok(tasks)
 }

@@ -57,8 +57,8 @@ impl Queue {
         let workers = self.live_workers().await?;
         for one in running {
             let settings = stored.get(&one.task.id).and_then(|it| it.settings.as_ref().ok());
-            let owner =
-                workers.iter().find(|worker| Some(&worker.id) == one.task.leased_by.as_ref());
+            let owner = one.task.row.as_ref().and_then(|row| row.leased_by.as_ref());
+            let owner = workers.iter().find(|worker| Some(&worker.id) == owner);
             let (given, rule) = match (settings.and_then(|settings| settings.timeout), owner) {
                 (None, _) => (
                     "set".into(),
@@ -105,7 +105,7 @@ impl Queue {
                 Some(status) if !changed.contains(&one.task.id) => {
                     report.leave_out(&one, LeftOutReason::Ended(status));
                 }
-                _ => report.changed.push(one.label),
+                _ => report.changed.push(one.task.label()),
             }
         }
         Ok(())

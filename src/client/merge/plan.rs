@@ -26,11 +26,11 @@ impl Queue {
         options: &MergeOptions,
         discards: bool,
     ) -> Result<MergePlan, Error> {
-        let mut selected = self.select_labelled(&selection.clone().without_retried()).await?;
+        let mut selected = self.candidates(&selection.with_rows().without_retried()).await?;
         selected.retain(|one| one.is_admitted);
         let mut ids = Vec::new();
-        for one in &selected {
-            ids.push(self.source_of(&one.task).await?);
+        for task in selected.iter().filter_map(|one| one.task.row.as_deref()) {
+            ids.push(self.source_of(task).await?);
         }
         let entries = self.inbox_of(ids.clone()).await?;
         let by_task: HashMap<&String, &Entry> = entries
@@ -48,7 +48,7 @@ impl Queue {
         let mut seen = HashSet::new();
         for (mut one, entry) in selected {
             if let Some(reason) = one.passed_over.take() {
-                plan.report.skipped.push(LeftOut::new(one.label, reason));
+                plan.report.skipped.push(LeftOut::new(one.task.label(), *reason));
                 continue;
             }
             if entry.is_some_and(|entry| seen.contains(&entry.stored.work.tree_id)) {
@@ -64,7 +64,7 @@ impl Queue {
                     );
                     Err(refusal(
                         "discarded",
-                        &one.label,
+                        &one.task.label(),
                         &why,
                         "give its id, or its submitter (--submitter)",
                     ))
@@ -76,16 +76,22 @@ impl Queue {
             match step {
                 Ok(step) => {
                     plan.report.warnings.extend(taken.map(|entry| {
-                        format!("{} is {}, where it stays", one.label, entry.result.in_words())
+                        format!(
+                            "{} is {}, where it stays",
+                            one.task.label(),
+                            entry.result.in_words()
+                        )
                     }));
                     if let Some(entry) = entry.filter(|_| discards && taken.is_none()) {
                         plan.report.warnings.extend(discard_warning(entry).await);
                     }
                     seen.extend(entry.map(|entry| &entry.stored.work.tree_id));
-                    plan.steps.push((one.label, step));
+                    plan.steps.push((one.task.label(), step));
                 }
                 Err(error) if one.is_named && (discards || taken.is_none()) => return Err(error),
-                Err(error) => plan.report.skipped.push(LeftOut::new(one.label, error.into())),
+                Err(error) => {
+                    plan.report.skipped.push(LeftOut::new(one.task.label(), error.into()))
+                }
             }
         }
         Ok(plan)
@@ -115,7 +121,7 @@ impl Queue {
         entry: Option<&Entry>,
         options: &MergeOptions,
     ) -> Result<Step, Error> {
-        let refused = |why: &str, rule| Err(refusal("merged", &one.label, why, rule));
+        let refused = |why: &str, rule| Err(refusal("merged", &one.task.label(), why, rule));
         let unfinished = || refused("it has not ended", "wait for it, or queue tasks with --merge");
         let Some(entry @ Entry { stored, result, .. }) = entry else {
             return match one.task.has_ended() {
@@ -182,7 +188,7 @@ impl Queue {
         entry: Option<&Entry>,
         options: &MergeOptions,
     ) -> Result<Step, Error> {
-        let refused = |why: &str, rule| Err(refusal("discarded", &one.label, why, rule));
+        let refused = |why: &str, rule| Err(refusal("discarded", &one.task.label(), why, rule));
         let unfinished =
             || refused("it is still waiting, running or being merged", "wait for it, or cancel it");
         let mut task_ids = vec![one.task.id.clone()];

@@ -40,12 +40,11 @@ impl Queue {
     /// As [`Queue::select`]. [`Error::Argument`] if a task that is given by id or name has not ended.
     pub async fn removable(&self, selection: &Selection) -> Result<Removable, Error> {
         let mut removable = Removable::default();
-        let selected = self.select_labelled(&selection.with_earlier_tries().with_turns()).await?;
+        let selected = self.candidates(&selection.with_earlier_tries().with_turns()).await?;
         let mut named = HashSet::new();
-        for Selected {
-            task, label, is_named, of_batch, is_admitted, passed_over, turn_of, ..
-        } in selected
+        for Selected { task, is_named, of_batch, is_admitted, passed_over, turn_of, .. } in selected
         {
+            let label = task.label();
             let has_ended = task.state().is_some_and(Status::is_terminal);
             let reason = if !has_ended && is_named {
                 let given = format!("removed while it is {} ({label})", task.status);
@@ -53,12 +52,12 @@ impl Queue {
                     InvalidArgument { what: "a task", given, rule: "cancel it first" }.into()
                 );
             } else if let Some(reason) = passed_over {
-                reason
+                *reason
             } else if !has_ended {
                 LeftOutReason::Unfinished
             } else if !is_admitted {
                 LeftOutReason::NotSelected(task.status)
-            } else if task.schedule_id.is_some() {
+            } else if task.is_scheduled {
                 LeftOutReason::Scheduled
             } else {
                 named.extend(

@@ -1,7 +1,5 @@
 //! The parts of a report that differ if it is about one submitter.
 
-use std::collections::HashSet;
-
 use indexmap::IndexMap;
 
 use crate::client::batch_overview::is_batched;
@@ -30,7 +28,7 @@ impl Queue {
 
         let (mut running, mut interrupted) = self.running_and_interrupted().await?;
         for tasks in [&mut running, &mut interrupted] {
-            self.keep_submitted(tasks, submitter, &HashSet::new()).await?;
+            self.keep_submitted(tasks, submitter).await?;
         }
         seen.running_count = running.len();
         running.retain(|task| !is_batched(task));

@@ -1,6 +1,7 @@
 //! Changing tasks that have not started.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use diesel::sqlite::Sqlite;
 
@@ -10,7 +11,7 @@ use super::{Operation, conversations};
 use crate::domain::QueueTime;
 use crate::domain::capability::{PAUSED, is_paused};
 use crate::domain::json::{self, Map};
-use crate::domain::merge::MergeRequest;
+use crate::domain::merge::{self, MergeRequest};
 use crate::domain::settings::{TaskSettings, When};
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
@@ -65,7 +66,58 @@ impl Operation for Edit {
 
     /// A queued task gets no start time, since that needs a transition.
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Edited> {
-        Ok(apply(conn, std::slice::from_ref(self), None, 0)?.pop().unwrap_or(Edited::NotFound))
+        Ok(apply(conn, &[self.clone().packed(None)], None, 0)?.pop().unwrap_or(Edited::NotFound))
+    }
+}
+
+/// An [`Edit`] as it is stored, in a tenth of the memory.
+#[derive(Debug, Clone)]
+pub(crate) struct PackedEdit {
+    task_id: Box<str>,
+    name: Option<Box<str>>,
+    args: Box<str>,
+    variables: Option<Box<str>>,
+    common: Arc<Common>,
+}
+
+/// The values that the tasks of a batch usually share.
+#[derive(Debug, PartialEq)]
+struct Common {
+    needs: Vec<String>,
+    settings: Box<str>,
+    stdin: Option<Vec<u8>>,
+    priority: Option<i32>,
+    start: Option<f64>,
+    reply_to: Option<String>,
+}
+
+impl Edit {
+    /// Shares what it can with the `previous` edit.
+    pub(crate) fn packed(self, previous: Option<&PackedEdit>) -> PackedEdit {
+        let Edit { task_id, args, needs, settings, stdin, priority } = self;
+        let common = Common {
+            needs,
+            settings: settings.sealed_text(&task_id).as_str().into(),
+            stdin,
+            priority,
+            start: settings.when.not_before,
+            reply_to: settings.reply_to().map(str::to_owned),
+        };
+        let same = previous.map(|edit| &edit.common).filter(|other| ***other == common);
+        PackedEdit {
+            task_id: task_id.into(),
+            args: json::dumps(&args).as_str().into(),
+            variables: (!settings.env.is_empty())
+                .then(|| json::dumps(&settings.env).as_str().into()),
+            name: settings.name.map(Into::into),
+            common: same.cloned().unwrap_or_else(|| Arc::new(common)),
+        }
+    }
+}
+
+impl PackedEdit {
+    pub(crate) fn has_start(&self) -> bool {
+        self.common.start.is_some()
     }
 }
 
@@ -80,7 +132,7 @@ pub(crate) struct BatchEdit {
 /// Changes many tasks. Any waiting task can get a start time. Those that move to the front keep the order of the edits.
 #[derive(Debug, Clone)]
 pub(crate) struct EditTasks {
-    pub edits: Vec<Edit>,
+    pub edits: Vec<PackedEdit>,
     /// One for each edit, if some have a start time.
     pub transition_ids: Vec<String>,
     pub batches: Vec<BatchEdit>,
@@ -95,7 +147,7 @@ impl Operation for EditTasks {
     type Output = Vec<Edited>;
 
     fn exclusive_keys(&self) -> Vec<&str> {
-        self.edits.iter().flat_map(Operation::exclusive_keys).collect()
+        self.edits.iter().filter_map(|edit| edit.common.reply_to.as_deref()).collect()
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Vec<Edited>> {
@@ -129,7 +181,7 @@ struct Row {
 /// The first of the `edits` has this `offset` among `all`.
 fn apply(
     conn: &mut AnyConn,
-    edits: &[Edit],
+    edits: &[PackedEdit],
     all: Option<&EditTasks>,
     offset: usize,
 ) -> QueryResult<Vec<Edited>> {
@@ -137,14 +189,14 @@ fn apply(
     let rows = schedule_runs::table.select(<Row as Selectable<Sqlite>>::construct_selection());
     // The locks keep workers from claiming the tasks meanwhile.
     let rows: Vec<Row> = load_locked!(conn, rows.filter(ids.have("id")))?;
-    let rows: HashMap<&String, &Row> = rows.iter().map(|row| (&row.id, row)).collect();
+    let rows: HashMap<&str, &Row> = rows.iter().map(|row| (row.id.as_str(), row)).collect();
     let (mut results, mut changes, mut delayed) = (Vec::new(), Vec::new(), Vec::new());
     for (index, edit) in edits.iter().enumerate() {
-        let Some(&row) = rows.get(&edit.task_id) else {
+        let Some(&row) = rows.get(&*edit.task_id) else {
             results.push(Edited::NotFound);
             continue;
         };
-        let (status, start) = (known_status(&row.status)?, edit.settings.when.not_before);
+        let (status, start) = (known_status(&row.status)?, edit.common.start);
         if !Status::WAITING.contains(&status) {
             results.push(Edited::TooLate(status));
             continue;
@@ -172,10 +224,11 @@ fn apply(
     store_settings(conn, &changes)?;
     hold_back(conn, &delayed, all.map_or(0.0, |all| all.at))?;
     for (edit, row) in changes {
-        if let Some(first) = edit.settings.reply_to() {
+        if let Some(first) = &edit.common.reply_to {
             conversations::pin(conn, first, &row.id)?;
         }
-        if let Some(request) = MergeRequest::of(&row.action_kind, &edit.args) {
+        if row.action_kind == merge::KIND {
+            let request: MergeRequest = serde_json::from_str(&edit.args).unwrap_or_default();
             super::merges::pin(conn, &row.id, &request)?;
         }
     }
@@ -186,14 +239,14 @@ fn apply(
 /// `front` has the time and the highest rank for tasks that run next.
 fn store_runs(
     conn: &mut AnyConn,
-    changes: &[(&Edit, &Row)],
+    changes: &[(&PackedEdit, &Row)],
     front: Option<(f64, usize)>,
 ) -> QueryResult<()> {
     let changed = changes.iter().enumerate().filter_map(|(index, (edit, row))| {
         let old_needs = row.required_capabilities.as_ref().map(|text| text.0.as_str());
-        let mut needs = edit.needs.clone();
+        let mut needs = edit.common.needs.clone();
         needs.extend(is_paused(old_needs).then(|| PAUSED.to_owned()));
-        let place = match edit.priority {
+        let place = match edit.common.priority {
             Some(When::NEXT) => {
                 let (now, rank) = front.unwrap_or((row.created_at, 0));
                 Some(QueueTime::next(now, rank.saturating_sub(index)))
@@ -201,10 +254,10 @@ fn store_runs(
             Some(priority) => Some(QueueTime::place_of(row.created_at, priority)),
             None => row.queued_at.map(|at| QueueTime(at).place()),
         };
-        let queued_at = place.map(|place| QueueTime::new(place, &edit.needs).0);
-        let (args, needs) = (json::dumps(&edit.args), json::dumps(&needs));
+        let queued_at = place.map(|place| QueueTime::new(place, &edit.common.needs).0);
+        let (args, needs) = (&*edit.args, json::dumps(&needs));
         let is_same =
-            (&args, Some(&*needs), queued_at) == (&row.action_args.0, old_needs, row.queued_at);
+            (args, Some(&*needs), queued_at) == (&*row.action_args.0, old_needs, row.queued_at);
         (!is_same).then(|| (row.id.as_str(), args, needs, queued_at.map(|at| at.to_string())))
     });
     let changed: Vec<_> = changed.collect();
@@ -216,11 +269,11 @@ fn store_runs(
     };
     let rows = changed
         .iter()
-        .map(|(id, args, needs, place)| [Some(*id), Some(args), Some(needs), place.as_deref()]);
+        .map(|(id, args, needs, place)| [Some(*id), Some(*args), Some(needs), place.as_deref()]);
     update.run(conn, rows).map(drop)
 }
 
-fn store_settings(conn: &mut AnyConn, changes: &[(&Edit, &Row)]) -> QueryResult<()> {
+fn store_settings(conn: &mut AnyConn, changes: &[(&PackedEdit, &Row)]) -> QueryResult<()> {
     // A queued task gets its wake time together with its transition.
     const UPSERT: Bulk<'_, 7> = Bulk {
         sql: "INSERT INTO leasehold_tasks (task_id, name, settings, variables, named_at, not_before, wake_at)
@@ -239,30 +292,28 @@ SELECT * FROM {rows} WHERE TRUE ON CONFLICT (task_id) DO UPDATE SET name = exclu
         ],
         shared: &[],
     };
-    let texts = changes.iter().map(|(Edit { settings, .. }, row)| {
-        let (env, start) = (&settings.env, settings.when.not_before);
-        let named_at = settings.name.as_ref().map(|_| row.created_at);
-        let times = [named_at, start, start.filter(|_| row.status != Status::Queued.as_str())];
-        let variables = (!env.is_empty()).then(|| json::dumps(env));
-        (settings.sealed_text(&row.id), variables, times.map(|at| Some(at?.to_string())))
+    let times = changes.iter().map(|(PackedEdit { name, common, .. }, row)| {
+        let (named_at, start) = (name.as_ref().map(|_| row.created_at), common.start);
+        [named_at, start, start.filter(|_| row.status != Status::Queued.as_str())]
+            .map(|at| Some(at?.to_string()))
     });
-    let texts: Vec<_> = texts.collect();
-    let rows = changes.iter().zip(&texts).map(|((edit, row), (settings, variables, times))| {
-        let ([named_at, start, wake_at], name) =
-            (times.each_ref().map(Option::as_deref), edit.settings.name.as_deref());
+    let times: Vec<_> = times.collect();
+    let rows = changes.iter().zip(&times).map(|((edit, row), times)| {
+        let [named_at, start, wake_at] = times.each_ref().map(Option::as_deref);
+        let (name, variables) = (edit.name.as_deref(), edit.variables.as_deref());
         [
             Some(row.id.as_str()),
             name,
-            Some(settings),
-            variables.as_deref(),
+            Some(&edit.common.settings),
+            variables,
             named_at,
             start,
             wake_at,
         ]
     });
     UPSERT.run(conn, rows)?;
-    for (Edit { stdin, .. }, row) in changes {
-        let Some(stdin) = stdin else { continue };
+    for (edit, row) in changes {
+        let Some(stdin) = &edit.common.stdin else { continue };
         let update = diesel::update(leasehold_tasks::table.find(&row.id))
             .set(leasehold_tasks::stdin.eq(stdin));
         on!(&mut *conn, c => c.upload(stdin.len(), |c| update.execute(c)))?;

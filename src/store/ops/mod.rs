@@ -90,9 +90,9 @@ pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{
     AppendBatch, BatchName, BatchRow, BatchedTask, Common, EndBatch, ForgetBatches, HaltBatch,
     Member, PlacedBatch, SubmitBatch, batch_beginning_with, batch_members, batch_names,
-    batch_notification, batches_named, count_stored_members, due_batches, earlier_tries,
-    find_batch_row, members_among, members_needing_attention, read_batch, recent_batches,
-    similar_batches, waiting_members,
+    batch_notification, batches_named, count_stored_members, due_batches, find_batch_row,
+    member_ids, members_among, members_needing_attention, read_batch, recent_batches,
+    similar_batches,
 };
 pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};
@@ -113,7 +113,7 @@ pub use consistency::{Verified, Verify};
 pub(crate) use conversations::{Conversation, conversation_of, find_conversation};
 pub use dependencies::{After, FindLinks, Missing, cancelled_after, dependencies_of};
 pub(crate) use dependencies::{FindOwnLinks, waiting_dependents};
-pub(crate) use edits::{BatchEdit, EditTasks};
+pub(crate) use edits::{BatchEdit, EditTasks, PackedEdit};
 pub use edits::{Edit, Edited};
 pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_event};
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};

@@ -1,7 +1,7 @@
 //! The two edits that reach running tasks: a longer timeout, and the cap of a batch.
 
 use super::Operation;
-use super::batches::{batch_members, locked_batch};
+use super::batches::{locked_batch, member_ids};
 use super::limits::SetLimit;
 use super::state_tokens::add_limit;
 use super::task_pauses::wake_workers;
@@ -77,8 +77,7 @@ impl Operation for SetMaxParallel {
                 .run(conn)?;
         }
         // Ended tasks need the limit too, since a retry copies it from them.
-        let members = batch_members(row.id, Vec::new(), 0, u32::MAX).run(conn)?;
-        let ids = Vec::from_iter(members.into_iter().map(|member| member.task_id));
+        let ids = member_ids(row.id, Vec::new()).run(conn)?;
         for ids in ids.chunks(TASKS_PER_TRANSACTION) {
             with_large_cache(conn, |conn| add_limit(conn, ids, &name))?;
         }

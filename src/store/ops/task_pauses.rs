@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::Operation;
-use super::batches::{batch_members, batch_names, locked_batch};
+use super::batches::{batch_names, locked_batch, member_ids};
 use super::overview::names_of;
 use super::state_tokens::{record_pauses, set_token};
 use super::tasks::locked_statuses;
@@ -45,8 +45,7 @@ impl Operation for PauseTasks {
             // A retry then either is among the members, or sees the pause.
             locked_batch(conn, id)?;
             let unfinished = [&Status::WAITING[..], &[Status::Running]].concat();
-            let members = batch_members(id.clone(), unfinished, 0, u32::MAX).run(conn)?;
-            ids.extend(members.into_iter().map(|member| member.task_id));
+            ids.extend(member_ids(id.clone(), unfinished).run(conn)?);
         }
         let statuses = locked_statuses(conn, ids.iter().chain(&self.task_ids))?.into_iter();
         let running = statuses.filter_map(|(id, status)| (status == Status::Running).then_some(id));

@@ -298,11 +298,16 @@ pub(crate) fn count_stored_members(id: String, statuses: Vec<Status>) -> impl Qu
     })
 }
 
-/// Lists the ids of the waiting tasks of a batch.
-pub(crate) fn waiting_members(id: String) -> impl Query<Output = Vec<String>> {
-    query("list the waiting tasks of a batch", move |conn| {
+/// As [`batch_members`], for only the ids of all tasks.
+pub(crate) fn member_ids(id: String, statuses: Vec<Status>) -> impl Query<Output = Vec<String>> {
+    query("list the tasks of a batch", move |conn| {
         let tasks = members::table.select(members::task_id).filter(members::batch_id.eq(&id));
-        tasks.filter(members::status.eq_any(Status::WAITING.map(Status::as_str))).load(conn)
+        let tasks = tasks.order(members::number.asc());
+        let words = statuses.iter().map(|status| status.as_str());
+        match statuses.is_empty() {
+            true => tasks.load(conn),
+            false => tasks.filter(members::status.eq_any(words)).load(conn),
+        }
     })
 }
 
@@ -338,19 +343,6 @@ pub(crate) fn members_among(
             }
         }
         Ok((found, rows))
-    })
-}
-
-/// Reads the tasks that these are retries of, directly or through others.
-pub(crate) fn earlier_tries(parent_ids: Vec<String>) -> impl Query<Output = Vec<Run>> {
-    query("read the tasks that were retried", move |conn| {
-        let (mut tasks, mut ids) = (Vec::new(), parent_ids.clone());
-        while !ids.is_empty() {
-            let parents = tasks_with_ids(ids).run(conn)?;
-            ids = parents.iter().filter_map(|task| task.chain_parent_id.clone()).collect();
-            tasks.extend(parents);
-        }
-        Ok(tasks)
     })
 }
 
