@@ -24,7 +24,7 @@ pub use crate::domain::why::resources::SIZE;
 pub use crate::environment::names::is_agents_variable;
 pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
-pub use crate::process::signals::of_program::{die_of, with_terminal_signals_blocked};
+pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_signals_blocked};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
     CASE_MARK, DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,

@@ -6,12 +6,16 @@ use rustix::process::Signal;
 
 /// Whether this process ignores `signal`. Check this before you install a handler: it would undo `nohup`.
 pub fn is_ignored(signal: Signal) -> bool {
+    has_action(signal, libc::SIG_IGN)
+}
+
+fn has_action(signal: Signal, expected: libc::sighandler_t) -> bool {
     let mut action = MaybeUninit::<libc::sigaction>::uninit();
     #[expect(unsafe_code, reason = "there is no safe way to read the action of a signal")]
     // SAFETY: the call installs nothing. The old action is read only if the call has written it.
     unsafe {
         libc::sigaction(signal.as_raw(), std::ptr::null(), action.as_mut_ptr()) == 0
-            && action.assume_init().sa_sigaction == libc::SIG_IGN
+            && action.assume_init().sa_sigaction == expected
     }
 }
 
@@ -48,7 +52,52 @@ fn with_blocked<T>(signals: [i32; 2], spawn: impl FnOnce() -> T) -> T {
 }
 
 pub(crate) mod of_program {
+    use std::sync::atomic::Ordering::SeqCst;
+    use std::sync::atomic::{AtomicI32, AtomicUsize};
+
     use super::Signal;
+
+    static LAST_DEFERRED: AtomicI32 = AtomicI32::new(0);
+    static DEFERRED: AtomicUsize = AtomicUsize::new(0);
+
+    /// While this exists, SIGINT and SIGTERM are only noted if they would end the process. Tokio cannot remove its handlers.
+    #[derive(Debug)]
+    pub struct Deferral(Vec<Signal>);
+
+    impl Deferral {
+        /// Installs the handlers.
+        pub fn begin() -> Deferral {
+            extern "C" fn note(signal: libc::c_int) {
+                LAST_DEFERRED.store(signal, SeqCst);
+                DEFERRED.fetch_add(1, SeqCst);
+            }
+            let mut signals = vec![Signal::INT, Signal::TERM];
+            signals.retain(|signal| super::has_action(*signal, libc::SIG_DFL));
+            signals.iter().for_each(|signal| set_handler(*signal, Some(note)));
+            Deferral(signals)
+        }
+
+        /// The last signal that was noted, and how many there were.
+        pub fn noted() -> Option<(Signal, usize)> {
+            let count = DEFERRED.load(SeqCst);
+            Signal::from_named_raw(LAST_DEFERRED.load(SeqCst)).map(|signal| (signal, count))
+        }
+    }
+
+    impl Drop for Deferral {
+        fn drop(&mut self) {
+            self.0.iter().for_each(|signal| set_handler(*signal, None));
+        }
+    }
+
+    fn set_handler(signal: Signal, handler: Option<extern "C" fn(libc::c_int)>) {
+        let action = handler.map_or(libc::SIG_DFL, |handler| handler as libc::sighandler_t);
+        #[expect(unsafe_code, reason = "there is no safe way to set or remove a handler")]
+        // SAFETY: the only handler touches nothing but atomics.
+        unsafe {
+            libc::signal(signal.as_raw(), action);
+        }
+    }
 
     /// Calls `spawn` so that Ctrl-C and a closed terminal do not end the child. It stays in the foreground, and can ask for a password.
     pub fn with_terminal_signals_blocked<T>(spawn: impl FnOnce() -> T) -> T {
