@@ -15,21 +15,17 @@ use leasehold::diesel::{Connection, PgConnection, SqliteConnection};
 
 type Measured<T> = Result<T, Box<dyn Error>>;
 
-/// The label of each step, its command line, and its goal.
-const STEPS: [(&str, &str, Goal); 9] = [
-    (
-        "add --each",
-        "add --name sweep --each runs.csv -- true --lr {lr} --seed {seed}",
-        Goal::Mib(150.0),
-    ),
-    ("cancel", "cancel sweep", Goal::Submits(1.5)),
-    ("retry", "retry sweep --status cancelled", Goal::Submits(3.0)),
-    ("edit --timeout", "edit sweep --timeout 4h", Goal::Submits(3.0)),
-    ("edit -- CMD", "edit sweep -- true --lr {lr} --seed {seed} --amp", Goal::Submits(3.0)),
-    ("pause", "pause sweep", Goal::Submits(3.0)),
-    ("resume", "resume sweep", Goal::Submits(3.0)),
-    ("list", "list sweep", Goal::Mib(30.0)),
-    ("list --sort", "list sweep --results --sort=-acc", Goal::Mib(30.0)),
+/// The label of each step, its command line, and its goals: the time as a multiple of that of `add --each`, and the MiB.
+const STEPS: [(&str, &str, Option<f64>, u32); 9] = [
+    ("add --each", "add --name sweep --each runs.csv -- true --lr {lr} --seed {seed}", None, 150),
+    ("cancel", "cancel sweep", Some(1.5), 150),
+    ("retry", "retry sweep --status cancelled", Some(3.0), 150),
+    ("edit --timeout", "edit sweep --timeout 4h", Some(3.0), 150),
+    ("edit -- CMD", "edit sweep -- true --lr {lr} --seed {seed} --amp", Some(3.0), 150),
+    ("pause", "pause sweep", Some(3.0), 150),
+    ("resume", "resume sweep", Some(3.0), 150),
+    ("list", "list sweep", None, 30),
+    ("list --sort", "list sweep --results --sort=-acc", None, 30),
 ];
 /// Running the tasks would take minutes, so each gets its results directly.
 const RESULTS: &str = r#"INSERT INTO leasehold_task_results (task_id, fields)
@@ -37,13 +33,6 @@ const RESULTS: &str = r#"INSERT INTO leasehold_task_results (task_id, fields)
 /// The most that ten times as many tasks may cost, and the least share of the rate of `submit --from`.
 const GOAL_GROWTH: f64 = 12.0;
 const GOAL_RATE: f64 = 0.8;
-
-#[derive(Clone, Copy)]
-enum Goal {
-    /// The time, as a multiple of that of `add --each`.
-    Submits(f64),
-    Mib(f64),
-}
 
 #[derive(Clone, Copy)]
 struct Cost {
@@ -72,11 +61,9 @@ fn main() -> Measured<()> {
         };
         println!("{}, {count} tasks", if server.is_some() { "PostgreSQL" } else { "SQLite" });
         println!("  {:15}{:7.2} s", "submit --from", median(&|_, many| many.from_file.seconds));
-        for (at, (label, _, goal)) in STEPS.iter().enumerate() {
-            let goal = match goal {
-                Goal::Submits(times) => format!("{times} × the submit"),
-                Goal::Mib(mib) => format!("{mib} MiB"),
-            };
+        for (at, (label, _, submits, mib)) in STEPS.iter().enumerate() {
+            let time = submits.map_or(String::new(), |times| format!("{times} × the submit, "));
+            let goal = format!("{time}{mib} MiB");
             println!(
                 "  {label:15}{:7.2} s {:5.0} MiB  {:4.2} × the submit  {:4.1} × a tenth (goals: {goal}, {GOAL_GROWTH} × a tenth)",
                 median(&|_, many| many.steps[at].seconds),
@@ -103,7 +90,7 @@ fn round(server: Option<&str>, count: usize) -> Measured<Round> {
     let plain = Store::new(files.path(), "plain", server)?;
     let from_file = plain.run("submit --from runs.jsonl")?;
     let store = Store::new(files.path(), "batch", server)?;
-    let step = |(label, line, _): &(&str, &str, Goal)| {
+    let step = |(label, line, ..): &(&str, &str, Option<f64>, u32)| {
         if *label == "list" {
             store.add_results()?;
         }

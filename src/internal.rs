@@ -25,6 +25,7 @@ pub use crate::environment::names::is_agents_variable;
 pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_signals_blocked};
+pub use crate::store::meter::{Meter, Reading, Stage};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
     CASE_MARK, DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,
@@ -47,6 +48,11 @@ pub mod os {
 /// The same queue for showing tasks: on PostgreSQL it reads only the beginning of large arguments, and no standard input.
 pub fn abridged(queue: &crate::Queue) -> crate::Queue {
     queue.abridged()
+}
+
+/// The same queue, whose changes of many tasks report to this meter.
+pub fn metered(queue: &crate::Queue, meter: &Meter) -> crate::Queue {
+    queue.metered(meter)
 }
 
 /// Begins the name of each merged branch.

@@ -10,6 +10,7 @@ use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
+use crate::store::meter::Stage;
 use crate::store::ops::{names_of, tasks_with_ids};
 use crate::store::sets::TASKS_PER_TRANSACTION;
 
@@ -79,8 +80,10 @@ impl Queue {
         ids: Vec<String>,
         keeps_rows: bool,
     ) -> Result<Vec<Brief>, Error> {
-        let mut briefs = Vec::with_capacity(ids.len());
+        let total = ids.len();
+        let mut briefs = Vec::with_capacity(total);
         for ids in ids.chunks(TASKS_PER_TRANSACTION) {
+            self.meter.reach(Stage::Selecting, briefs.len(), total);
             let mut tasks = self.read(tasks_with_ids(ids.to_vec())).await?;
             let ranks: HashMap<&String, usize> = ids.iter().zip(0..).collect();
             tasks.sort_on_cached(|task| ranks.get(&task.id).copied());

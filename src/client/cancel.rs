@@ -14,10 +14,14 @@ use crate::domain::status::Status;
 use crate::domain::transition::{Principal, TransitionRefusal};
 use crate::environment::cleanup;
 use crate::error::Error;
+use crate::store::StoreError;
+use crate::store::meter::Stage;
 use crate::store::ops::{
     Cancel, CancelOutcome, CancelTasks, Cancelled, member_ids, members_among, waiting_dependents,
 };
 use crate::store::sets::TASKS_PER_TRANSACTION;
+
+const HALF_CANCELLED: &str = "the rest of the batch will not start, and a worker cancels it; to finish now, run the same command again";
 
 /// What [`Queue::cancel_many`] did. Each list has the oldest task first.
 #[derive(Debug, Default)]
@@ -258,6 +262,10 @@ impl Queue {
             let (tasks, statuses) = (chunk.iter().map(task).collect(), statuses.clone());
             CancelTasks { tasks, statuses, batches, by: by.clone(), at: self.shared.clock.now() }
         };
+        self.meter.reach(Stage::Storing, 0, tasks.len());
+        if !marked.is_empty() {
+            self.meter.advise(HALF_CANCELLED.into());
+        }
         let second = if marked.is_empty() { None } else { self.second_writer().await };
         let mut chunks = order.chunks(TASKS_PER_TRANSACTION).peekable();
         let (mut outcomes, mut unmarked) =
@@ -271,10 +279,11 @@ impl Queue {
                 let Some((queue, chunk)) = second.as_ref().zip(other) else {
                     return Ok(Vec::new());
                 };
-                queue.write(operation(chunk, Vec::new())).await
+                queue.cancel_chunk(operation(chunk, Vec::new())).await
             };
             let (first, beside) =
-                join(self.write(operation(chunk, std::mem::take(&mut unmarked))), beside).await;
+                join(self.cancel_chunk(operation(chunk, std::mem::take(&mut unmarked))), beside)
+                    .await;
             let done =
                 chunk.iter().zip(first?).chain(other.unwrap_or_default().iter().zip(beside?));
             for (&at, outcome) in done {
@@ -290,6 +299,14 @@ impl Queue {
             }
         }
         Ok(outcomes)
+    }
+
+    async fn cancel_chunk(&self, cancel: CancelTasks) -> Result<Vec<CancelOutcome>, StoreError> {
+        let done = |outcomes: &Vec<CancelOutcome>| {
+            let done = [CancelOutcome::Cancelled, CancelOutcome::Requested];
+            outcomes.iter().filter(|outcome| done.contains(outcome)).count()
+        };
+        self.meter.count(cancel.tasks.len(), self.write(cancel), done).await
     }
 }
 

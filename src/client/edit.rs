@@ -119,7 +119,10 @@ impl Queue {
         let transition_ids =
             edits.iter().filter(|_| has_start).map(|_| self.shared.ids.transition_id()).collect();
         let by = self.identity().unwrap_or("edit").to_owned();
-        Ok(self.write(EditTasks { edits, transition_ids, batches, by, at }).await?)
+        let (tasks, meter) = (edits.len(), self.meter.clone());
+        let write = self.write(EditTasks { edits, transition_ids, batches, by, at, meter });
+        let done = |all: &Vec<Edited>| all.iter().filter(|one| **one == Edited::Yes).count();
+        Ok(self.meter.count(tasks, write, done).await?)
     }
 
     /// Refuses changes that would be ignored, since the worker runs the command that Studio has recorded.

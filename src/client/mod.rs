@@ -121,6 +121,7 @@ use crate::error::{Error, InvalidArgument};
 use crate::ids::{IdSource, RandomIds};
 use crate::off_thread::off_thread;
 use crate::process::machine_lock::LockDir;
+use crate::store::meter::Meter;
 use crate::store::{
     Mode, Operation, Query, Reader, Store, StoreError, StoreUrl, Writer, start_both,
 };
@@ -145,6 +146,7 @@ pub struct Queue {
     pub(crate) reader: Reader,
     identity: Option<Arc<str>>,
     directory: Option<Arc<Path>>,
+    meter: Meter,
 }
 
 /// What all clones of a queue share.
@@ -219,7 +221,7 @@ impl Queue {
             wake: None,
             blocking_store: Mutex::default(),
         };
-        Ok(Queue { shared: Arc::new(shared), writer, reader, identity: None, directory: None })
+        Ok(Queue::of_worker(shared, writer, reader))
     }
 
     /// Gives the reads a connection of their own, so that they do not wait for writes.
@@ -236,6 +238,10 @@ impl Queue {
     /// never to copy one.
     pub(crate) fn abridged(&self) -> Queue {
         Queue { reader: self.reader.abridged(true), ..self.clone() }
+    }
+
+    pub(crate) fn metered(&self, meter: &Meter) -> Queue {
+        Queue { meter: meter.clone(), ..self.clone() }
     }
 
     /// Returns this queue, with a separate connection for reads if `is_worthwhile`. A long write then does not block them.
@@ -255,7 +261,8 @@ impl Queue {
 
     /// The queue of a worker in this process, whose threads it uses.
     pub(crate) fn of_worker(shared: Shared, writer: Writer, reader: Reader) -> Queue {
-        Queue { shared: Arc::new(shared), writer, reader, identity: None, directory: None }
+        let meter = Meter::default();
+        Queue { shared: Arc::new(shared), writer, reader, identity: None, directory: None, meter }
     }
 
     /// The settings.

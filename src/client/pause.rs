@@ -123,8 +123,10 @@ impl Queue {
             task_ids: singles().map(|one| one.task.id.clone()).collect(),
             batch_ids: batch_ids.iter().map(|id| id.to_string()).collect(),
             pause,
+            meter: self.meter.clone(),
         };
-        let (changed, running) = self.write(operation).await?;
+        let (changed, running) =
+            self.meter.count(tasks.len(), self.write(operation), |done| done.0.len()).await?;
         for one in &tasks {
             if is_pause && running.contains(&one.task.id) {
                 report.leave_out(one, LeftOutReason::Started);

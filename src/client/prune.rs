@@ -12,6 +12,7 @@ use crate::domain::batch::APPEND_MEMORY;
 use crate::domain::pruning::Pruning;
 use crate::error::Error;
 use crate::off_thread::off_thread;
+use crate::store::meter::Stage;
 use crate::store::ops::{
     ForgetBatches, Prune, Pruned, resize_cache, restart_log, settled_notifications, store_id,
     whole_history,
@@ -107,6 +108,7 @@ impl Queue {
     ) -> Result<Pruned, Error> {
         let work = async {
             let mut removed = Removed::default();
+            self.meter.reach(Stage::Storing, 0, tasks.task_ids.len());
             let mut windows = tasks.task_ids.chunks(WINDOW);
             while let Some(window) = windows.next() {
                 self.prune_window(window.to_vec(), &mut history, windows.len() > 0, &mut removed)
@@ -181,7 +183,8 @@ impl Queue {
         let mut is_log_restarted = false;
         while !rest.is_empty() {
             let (now, later) = rest.split_at(size.min(rest.len()));
-            match self.write(Prune { task_ids: now.to_vec(), ..prune.clone() }).await {
+            let write = self.write(Prune { task_ids: now.to_vec(), ..prune.clone() });
+            match self.meter.count(now.len(), write, |step| step.tasks).await {
                 Ok(step) => {
                     removed.tasks += step.tasks;
                     removed.history += step.history;

@@ -28,6 +28,7 @@ use crate::domain::spec::{Spec, Words};
 use crate::domain::status::Status;
 use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
+use crate::store::meter::Stage;
 use crate::store::ops::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, START, Submit, Submitted,
     cancelled_after, ended_tasks, find_task, members_among, retried_among, retry_candidates,
@@ -294,6 +295,9 @@ impl Queue {
     ) -> Result<(), Error> {
         loop {
             run.renewed.rechecks.reserve_ids(named.len() + matched.len(), &*self.shared.ids);
+            if !(named.is_empty() && matched.is_empty()) {
+                self.meter.reach(Stage::Storing, 0, named.len() + matched.len());
+            }
             let apart = self.apart_if(matched.len() > CHUNK);
             let (mut rest, mut ahead) = (&matched[..], None);
             while !(named.is_empty() && rest.is_empty()) {
@@ -392,7 +396,7 @@ impl Queue {
         run: &mut Retrying<'_>,
     ) -> Result<Option<Prepared>, Error> {
         let mut ahead = None;
-        for _ in 0..MAX_ROUNDS {
+        for round in 0..MAX_ROUNDS {
             let prepared = match prepared.take() {
                 Some(prepared) => prepared,
                 None => self.prepare(roots, run).await?,
@@ -404,8 +408,17 @@ impl Queue {
                 // After an error, they are prepared again at their turn.
                 queue.prepare(&unnamed(tasks), run).await.ok()
             };
-            let (stored, early) =
-                join(self.insert(prepared.operation.clone(), &ids), prepare_next).await;
+            let copied = |stored: &Option<RetriedTasks>| match stored {
+                Some(RetriedTasks::Done(fates)) => {
+                    fates.iter().filter(|it| it.1 == Fate::Copied(Submitted::New)).count()
+                }
+                Some(_) => 0,
+                None => roots.len(),
+            };
+            let insert = self.insert(prepared.operation.clone(), &ids);
+            // A round that is repeated must not pass its tasks twice.
+            let insert = self.meter.count(if round == 0 { roots.len() } else { 0 }, insert, copied);
+            let (stored, early) = join(insert, prepare_next).await;
             ahead = ahead.or(early);
             if self.record(stored?, prepared, run).await? {
                 return Ok(ahead);

@@ -20,6 +20,7 @@ mod files;
 mod fragments;
 mod host;
 mod inspect;
+pub(crate) mod meter;
 mod migrate;
 mod migrations;
 mod moment;

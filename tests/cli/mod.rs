@@ -21,6 +21,7 @@ mod examples;
 mod following;
 mod graphs;
 mod holding;
+mod interrupting;
 mod keys;
 mod killing;
 mod looks;

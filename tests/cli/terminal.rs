@@ -158,6 +158,22 @@ fn the_progress_line_of_a_batch_is_redrawn_and_erased() {
 }
 
 #[test]
+fn a_slow_change_shows_its_progress_and_says_after_ctrl_c_what_is_unknown() {
+    let Some(terminal) = Terminal::open() else { return };
+    let cli = Cli::with_store(Engine::Sqlite);
+    cli.submit(&["agent", "--name", "slow"]);
+    let mut writer = cli.place.raw();
+    writer.run("BEGIN IMMEDIATE");
+    terminal.type_in(&format!("export LEASEHOLD_STORE={}; leasehold cancel slow", cli.place.url));
+    terminal.shows("\ncancelling  ────────────────────  0/1 · ");
+    terminal.tmux(&["send-keys", "C-c"]);
+    let screen = terminal.shows("\nleasehold: interrupted before the store answered");
+    assert!(!screen.contains("cancelling"), "{screen}");
+    terminal.type_in("echo end-$?");
+    terminal.shows("end-130");
+}
+
+#[test]
 fn ctrl_c_leaves_a_followed_task_running() {
     let Some(terminal) = Terminal::open() else { return };
     terminal.type_in("leasehold start; leasehold add -fn long 'echo $((6 * 7)) done; sleep 600'");

@@ -37,6 +37,7 @@ use crate::cli::output::queued::{
     print_batch, print_id, say_base, say_merge, say_why_batch_waits, say_why_new_task_waits,
     warn_of_repeats,
 };
+use crate::cli::output::tracker::Tracker;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -213,7 +214,9 @@ impl QueueOptions {
         Plan { mut batch, limited, labels }: Plan,
     ) -> Result<ExitCode, Failure> {
         if self.batch.dry_run {
+            let tracker = Tracker::of_work("checking");
             batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
+            drop(tracker);
             self.batch.advise(&batch);
             if self.batch.appends() {
                 return self.preview_append(url, config, &batch).await;
@@ -234,8 +237,10 @@ impl QueueOptions {
         };
         let snapshot = environment::save(&queue, &self.state, &mut batch.template.settings)?;
         let since = SystemClock.now();
-        let id = queue.submit_batch(batch.clone()).await;
+        let tracker = Tracker::of_change("queuing", "queued");
+        let id = tracker.on(&queue).submit_batch(batch.clone()).await;
         queue.release(snapshot).await;
+        drop(tracker);
         let id = id.map_err(|error| labels.explain(error))?;
         let first = print_batch(&queue, &id, since, self.follow).await?;
         warn_of_repeats(&queue, &batch, &id).await;

@@ -16,6 +16,7 @@ use crate::cli::link::Talk;
 use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::cli::link::messages::{Ask, random_id};
 use crate::cli::output::failure::Failure;
+use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
 use crate::cli::private_file;
 use crate::view::harmless::harmless;
@@ -55,6 +56,7 @@ impl Backup {
                 )));
             }
         };
+        let tracker = Tracker::of_work("backing up");
         let backup = match forwarded() {
             Some(this) => {
                 let copy = Passing::beside(&path)?;
@@ -67,6 +69,7 @@ impl Backup {
             }
             None => back_up(&path, file, self.force)?,
         };
+        drop(tracker);
         if self.json {
             let file = backup.file.to_string_lossy();
             let all = json!({ "file": file, "tasks": backup.tasks, "bytes": backup.bytes });

@@ -17,6 +17,7 @@ use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::output::tracker::Tracker;
 use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
@@ -56,6 +57,7 @@ impl Cancel {
         if let Some(status) = self.statuses.iter().find(|status| status.is_terminal()) {
             return Err(Failure::WrongWord(format!("{status} tasks have already ended")));
         }
+        let tracker = Tracker::of_change("cancelling", "cancelled");
         let batches = self.submitter.batches(&queue, &self.tasks).await?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), &queue);
         selection::warn_of_names(&queue, &tasks).await;
@@ -65,8 +67,9 @@ impl Cancel {
                 ended.push(batch);
             }
         }
-        let report =
-            selection::explained(&queue, queue.cancel_many(&tasks, &operator()).await).await?;
+        let report = tracker.on(&queue).cancel_many(&tasks, &operator()).await;
+        drop(tracker);
+        let report = selection::explained(&queue, report).await?;
         // One line for each TASK, unless a status, a pattern or a batch stands for any number of them.
         let count = report.cancelled.len() + report.stopping.len() + report.left_out.len();
         if self.statuses.is_empty() && batches.is_empty() && count == self.tasks.len() {

@@ -22,6 +22,7 @@ use crate::cli::args::{each, environment, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::warn_of_hosts;
+use crate::cli::output::tracker::Tracker;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -85,7 +86,9 @@ impl Edit {
         };
         // Last, since a higher cap starts tasks that the other changes must reach first.
         for (batch, count) in capped {
-            queue.set_max_parallel(&batch, count).await?;
+            let tracker = Tracker::of_change("capping", "capped");
+            tracker.on(&queue).set_max_parallel(&batch, count).await?;
+            drop(tracker);
             let tasks = plural(count as usize, "task");
             out::print(&format!("{}: at most {tasks} at once\n", batch.name))?;
         }
@@ -94,8 +97,11 @@ impl Edit {
 
     async fn change(&self, queue: &Queue, patch: Option<Patch>) -> Result<ExitCode, Failure> {
         let mut snapshots = Vec::new();
-        let report = self.update(queue, &patch.unwrap_or_default(), &mut snapshots).await;
+        let tracker = Tracker::of_change("changing", "changed");
+        let report =
+            self.update(&tracker.on(queue), &patch.unwrap_or_default(), &mut snapshots).await;
         queue.release(snapshots.into_iter().filter_map(|(_, snapshot)| snapshot)).await;
+        drop(tracker);
         let ChangeReport { changed, skipped, left_out, warnings, .. } = report?;
         warnings.iter().for_each(|warning| failure::warn(warning));
         if changed.is_empty() && left_out.is_empty() {

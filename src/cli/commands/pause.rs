@@ -18,6 +18,7 @@ use crate::cli::args::store::StoreOption;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Column};
+use crate::cli::output::tracker::Tracker;
 use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
@@ -124,7 +125,10 @@ impl Pause {
         let queue = store.write_existing(Config::default())?;
         if !self.scope.which.tasks.is_empty() {
             let tasks = self.scope.selection(&queue).await;
-            let change = queue.pause_many(&tasks, operator(), self.reason.clone());
+            let change = async {
+                let tracker = Tracker::of_change("pausing", "paused");
+                tracker.on(&queue).pause_many(&tasks, operator(), self.reason.clone()).await
+            };
             return self.scope.apply(&queue, "paused", Box::pin(change)).await;
         }
         let answer = match queue.pause(scope.clone(), operator(), self.reason.clone()).await? {
@@ -160,8 +164,11 @@ impl Resume {
         let queue = store.write_existing(Config::default())?;
         if !self.scope.which.tasks.is_empty() {
             let tasks = self.scope.selection(&queue).await;
-            let code =
-                self.scope.apply(&queue, "resumed", Box::pin(queue.resume_many(&tasks))).await?;
+            let change = async {
+                let tracker = Tracker::of_change("resuming", "resumed");
+                tracker.on(&queue).resume_many(&tasks).await
+            };
+            let code = self.scope.apply(&queue, "resumed", Box::pin(change)).await?;
             for pause in queue.pauses().await? {
                 failure::say(&format!("still paused: {}", pause.scope));
             }

@@ -23,6 +23,7 @@ use crate::cli::full_disk::FullDisk;
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::output::tracker::Tracker;
 use crate::view::harmless::Terminal;
 
 const EXAMPLES: &str = "\
@@ -125,7 +126,8 @@ fn age(text: &str) -> Result<Age, String> {
 impl Remove {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let full_disk = FullDisk::detect();
-        let queue = abridged(&store.write_existing(Config::default())?);
+        let tracker = Tracker::of_change("removing", "removed");
+        let queue = tracker.on(&abridged(&store.write_existing(Config::default())?));
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         selection::warn_of_names(&queue, &tasks).await;
         let removable = selection::explained(&queue, queue.removable(&tasks).await).await?;
@@ -133,6 +135,7 @@ impl Remove {
             disk.free(&queue, &removable, false).await?;
         }
         let removed = queue.prune_many(&removable, HistoryFate::Keep).await?.tasks;
+        drop(tracker);
         selection::report_skipped(&removable.skipped);
         out::print(&format!("{} removed\n", plural(removed, "task")))
     }
@@ -153,7 +156,7 @@ impl Prune {
         let statuses = pruning.chosen()?;
         self.confirm_unit()?;
         let full_disk = if self.dry_run { None } else { FullDisk::detect() };
-        let queue = abridged(&store.read()?);
+        let mut queue = abridged(&store.read()?);
         let tasks = selection::of(&self.tasks, &statuses)
             .older_than(self.older_than.map(|age| age.seconds));
         let tasks = self.submitter.narrow(tasks, &queue);
@@ -161,6 +164,8 @@ impl Prune {
         if self.worktrees {
             self.remove_worktrees(store, &queue, &tasks).await?;
         }
+        let tracker = Tracker::of_change("removing", "removed");
+        queue = tracker.on(&queue);
         let is_narrowed = !self.tasks.is_empty() || self.submitter.filter(&queue).is_some();
         let mut removable = match is_narrowed {
             true => selection::explained(&queue, queue.removable(&tasks).await).await?,
@@ -172,6 +177,7 @@ impl Prune {
             .retain(|left| is_narrowed || !matches!(left.reason, LeftOutReason::HasWorktree(_)));
         selection::report_skipped(&removable.skipped);
         if self.dry_run {
+            drop(tracker);
             let count = removable.task_ids.len();
             let events = if self.events { ", and events of that age" } else { "" };
             return out::print(&format!("{} would be removed{events}\n", plural(count, "task")));
@@ -185,7 +191,7 @@ impl Prune {
             disk.free(&queue, &removable, !is_narrowed).await?;
         }
         drop(queue);
-        let queue = abridged(&store.write(Config::default())?);
+        let queue = tracker.on(&abridged(&store.write(Config::default())?));
         let mut append;
         let history = match (&mut archive, self.history) {
             (Some(archive), _) => {
@@ -212,6 +218,7 @@ impl Prune {
                 plural(count, "task")
             );
         }
+        drop(tracker);
         out::print(&said)?;
         if self.tasks.is_empty() && !self.worktrees {
             list_kept(&queue.kept_worktrees().await?);
@@ -231,7 +238,9 @@ impl Prune {
                 out::print(&format!("would delete {}\n", described(tree, "was kept: ")))
             });
         }
+        let tracker = Tracker::of_work("deleting worktrees");
         let result = store.write(Config::default())?.remove_worktrees(tasks).await?;
+        drop(tracker);
         for (tree, why) in &result.skipped {
             failure::say(&format!("kept {}: {why}", tree.path));
         }

@@ -18,6 +18,7 @@ use super::relocate;
 use crate::cli::args::operator::operator;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
 use crate::view::harmless::harmless;
@@ -62,9 +63,11 @@ impl Restore {
         let (now, state_dir) = (SystemClock.now(), self.state.directory()?);
         let reason = Some(format!("restored from {}", file.display()));
         let pause = Pause { scope: Scope::Queue, since: now, by: operator(), reason };
+        let tracker = Tracker::of_work("checking the backup");
         let fetched = Passing::fetch(file, path)?;
         let restore =
             backup::Restore::prepare(path, fetched.as_ref().map_or(file, |it| &it.0), pause)?;
+        drop(tracker);
         restore.store_ids().iter().try_for_each(|id| check_idle(&state_dir, id))?;
         let label = Timestamp::from_second(now as i64)?.strftime("%Y%m%dT%H%M%SZ").to_string();
         let restored = restore.finish(&label)?;

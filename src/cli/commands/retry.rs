@@ -24,6 +24,7 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::{
     warn_of_hosts, warn_of_size, warn_of_stored_bill, warn_of_uncommitted,
 };
+use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{batch, out};
 
 const EXAMPLES: &str = "\
@@ -129,7 +130,9 @@ impl Retry {
         let report = if self.edit {
             self.edited(&queue, options).await?
         } else {
-            selection::explained(&queue, queue.retry_many(&tasks, &options).await).await?
+            let tracker = Tracker::of_change("retrying", "retried");
+            selection::explained(&queue, tracker.on(&queue).retry_many(&tasks, &options).await)
+                .await?
         };
         // People have no use for thousands of ids.
         print(&report, batches.is_empty() || !out::is_terminal())?;

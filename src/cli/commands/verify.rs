@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use crate::cli::args::store::StoreOption;
 use crate::cli::output::compat::BothNames;
 use crate::cli::output::failure::Failure;
+use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
 use crate::view::harmless::harmless;
 
@@ -26,7 +27,9 @@ pub(crate) struct Verify {
 
 impl Verify {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
+        let tracker = Tracker::of_work("verifying");
         let found = store.read()?.verify().await?;
+        drop(tracker);
         if self.json {
             let fault = |(task_id, fault): &(String, Fault)| -> Value {
                 json!({ "task_id": task_id, "check": fault.check, "what": fault.what })

@@ -1,13 +1,13 @@
 //! How the program fails: one line on standard error, and an exit code.
 
 use std::error::Error;
-use std::io::{Write, stderr};
+use std::io::Write;
 use std::panic::PanicHookInfo;
 use std::process::ExitCode;
 
 use leasehold::domain::notation::abridged;
 
-use super::systemd;
+use super::{line, systemd};
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::link::messages::Ask;
 use crate::view::harmless::harmless;
@@ -125,7 +125,7 @@ pub(crate) fn warn(warning: &str) {
 /// One line on standard error.
 pub(crate) fn say(reason: &str) {
     // There is nobody left to tell that this went wrong.
-    let _ = writeln!(stderr(), "leasehold: {}", harmless(reason));
+    let _ = writeln!(line::erase(), "leasehold: {}", harmless(reason));
 }
 
 #[cfg(test)]

@@ -1,10 +1,12 @@
-//! The progress of a batch as a line with a bar, and that line redrawn on a terminal.
+//! Progress as a line with a bar, and that line redrawn on a terminal.
 
-use std::io::{IsTerminal, Write, stderr};
+use std::io::{IsTerminal, stderr};
+use std::time::Duration;
 
 use leasehold::types::Batch;
 use unicode_width::UnicodeWidthStr;
 
+use super::line;
 use super::text::{self, Colour, cut};
 use crate::view::harmless::harmless;
 
@@ -14,7 +16,6 @@ const MIN_BAR: usize = 5;
 const DEFAULT_WIDTH: usize = 80;
 /// The terminal echoes `^C` after the line. A line that wraps cannot be erased.
 const MARGIN: usize = 3;
-const ERASE_TO_END: &str = "\u{1b}[K";
 
 /// The columns of lines such as `sweep  ━━━━━━━━━━━╸────────  34/60 · 4 running`.
 pub(crate) struct Layout {
@@ -42,21 +43,30 @@ impl Layout {
         let name = cut(&harmless(&batch.name), self.name);
         let mut line = name.clone() + &" ".repeat(self.name.saturating_sub(name.width())) + GAP;
         if self.bar > 0 {
-            let halves = batch.counts.ended() * self.bar * 2 / batch.counts.total.max(1);
             let colour = if batch.counts.failed > 0 { Colour::Red } else { Colour::Green };
             let is_stopped = batch.has_ended()
                 && batch.counts.failed == 0
                 && batch.counts.completed < batch.counts.total;
-            let ended = "━".repeat(halves / 2) + &"╸".repeat(halves % 2);
-            line += &paint(&ended, if is_stopped { Colour::Dim } else { colour });
-            line += &paint(&"─".repeat(self.bar - halves.div_ceil(2)), Colour::Dim);
+            let colour = if is_stopped { Colour::Dim } else { colour };
+            line += &bar((batch.counts.ended(), batch.counts.total), self.bar, colour, paint);
             line += GAP;
         }
         line + &cut(&batch.progress(), self.words)
     }
 }
 
-/// A line on standard error that is redrawn, if that is a terminal that can do so. It is erased when it is dropped.
+fn bar(
+    (part, whole): (usize, usize),
+    width: usize,
+    colour: Colour,
+    paint: fn(&str, Colour) -> String,
+) -> String {
+    let halves = part * width * 2 / whole.max(1);
+    let filled = "━".repeat(halves / 2) + &"╸".repeat(halves % 2);
+    paint(&filled, colour) + &paint(&"─".repeat(width - halves.div_ceil(2)), Colour::Dim)
+}
+
+/// A line on standard error that is redrawn, if that is a terminal that can do so. A message or a drop erases it.
 #[derive(Default)]
 pub(crate) struct ProgressLine {
     drawn: String,
@@ -64,45 +74,52 @@ pub(crate) struct ProgressLine {
 
 impl ProgressLine {
     pub(crate) fn draw(&mut self, batch: &Batch) {
-        if !stderr().is_terminal() || text::is_dumb_terminal() || is_in_background() {
+        self.draw_with(&|width| Layout::of(&[batch], width).line(batch, text::paint_stderr));
+    }
+
+    /// Draws a line such as `cancelling  ━━━━━━━╸────────────  37500/100000 · 4 s`. A `total` of 0 is unknown.
+    pub(crate) fn draw_count(&mut self, label: &str, passed: usize, total: usize, time: Duration) {
+        let count = match (passed, total) {
+            (0, 0) => String::new(),
+            (_, 0) => format!("{passed} · "),
+            _ => format!("{}/{total} · ", passed.min(total)),
+        };
+        let words = format!("{count}{} s", time.as_secs());
+        self.draw_with(&|width| {
+            let room = width.saturating_sub(label.width() + words.width() + 2 * GAP.len());
+            if total == 0 || room < MIN_BAR {
+                return cut(&format!("{label}{GAP}{words}"), width);
+            }
+            let (share, width) = ((passed.min(total), total), room.min(MAX_BAR));
+            [label, &bar(share, width, Colour::Green, text::paint_stderr), &words].join(GAP)
+        });
+    }
+
+    /// `fitted` gets the number of columns.
+    fn draw_with(&mut self, fitted: &dyn Fn(usize) -> String) {
+        if !stderr().is_terminal() || text::is_dumb_terminal() || line::is_in_background() {
             return;
         }
         let size = rustix::termios::tcgetwinsize(stderr()).map(|size| usize::from(size.ws_col));
         let width =
             size.ok().filter(|width| *width > 0).or_else(text::width).unwrap_or(DEFAULT_WIDTH);
-        let mut line =
-            Layout::of(&[batch], width.saturating_sub(MARGIN)).line(batch, text::paint_stderr);
+        let mut line = fitted(width.saturating_sub(MARGIN));
         if !is_utf8() {
             line = line.chars().map(ascii).collect();
         }
-        if line != self.drawn {
-            write(&format!("\r{line}{ERASE_TO_END}"));
+        if line != self.drawn || !line::is_drawn() {
+            line::draw(&line);
             self.drawn = line;
-        }
-    }
-
-    /// Makes room for a message. The next [`ProgressLine::draw`] brings the line back.
-    pub(crate) fn erase(&mut self) {
-        if !std::mem::take(&mut self.drawn).is_empty() && !is_in_background() {
-            write(&format!("\r{ERASE_TO_END}"));
         }
     }
 }
 
 impl Drop for ProgressLine {
     fn drop(&mut self) {
-        self.erase();
+        if line::is_drawn() {
+            drop(line::erase());
+        }
     }
-}
-
-fn write(text: &str) {
-    // A closed terminal must not end the wait.
-    let _ = stderr().write_all(text.as_bytes());
-}
-
-/// A background job would draw over the prompt.
-fn is_in_background() -> bool {
-    rustix::termios::tcgetpgrp(stderr()).is_ok_and(|group| group != rustix::process::getpgrp())
 }
 
 /// In another encoding, each character of the bar would take three columns.

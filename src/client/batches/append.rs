@@ -189,8 +189,13 @@ impl Queue {
             let at =
                 rows.as_ref().map_or_else(|| self.shared.clock.now(), |rows| rows.batch.created_at);
             let id = appended.id.clone();
+            let tasks = rows.as_ref().map_or(0, |rows| rows.tasks.len());
             let append = AppendBatch { id, repository: scope.root(), rows, namesakes, at };
-            if self.insert(append, first.as_deref().as_slice()).await? != Some(false) {
+            let first = first.as_deref();
+            let new = |is_stored: &Option<bool>| if *is_stored == Some(false) { 0 } else { tasks };
+            if self.meter.count(tasks, self.insert(append, first.as_slice()), new).await?
+                != Some(false)
+            {
                 return Ok(appended);
             }
         }

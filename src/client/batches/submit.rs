@@ -19,6 +19,7 @@ use crate::domain::{QueueTime, json, limit, payload};
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::JsonText;
+use crate::store::meter::Stage;
 use crate::store::ops::{After, BatchRow, BatchedTask, Common, Submit, SubmitBatch, Submitted};
 use crate::worktree::checkouts_of;
 
@@ -63,7 +64,12 @@ impl Queue {
         let (id, key) = (operation.batch.id.clone(), operation.key.clone());
         let first: Vec<String> =
             operation.tasks.iter().take(1).map(|task| task.id.clone()).collect();
-        match self.insert(operation, &first.iter().map(String::as_str).collect::<Vec<_>>()).await? {
+        let (tasks, first) =
+            (operation.tasks.len(), Vec::from_iter(first.iter().map(String::as_str)));
+        let new = |stored: &Option<Submitted>| {
+            if matches!(stored, None | Some(Submitted::New)) { tasks } else { 0 }
+        };
+        match self.meter.count(tasks, self.insert(operation, &first), new).await? {
             None | Some(Submitted::New) => Ok(id),
             Some(Submitted::Again(existing)) => Ok(existing),
             Some(Submitted::Taken(existing)) => {
@@ -131,6 +137,7 @@ impl Queue {
             row_after: Arc::new(row_after),
             transition_ids: Arc::new(transition_ids),
             key: key.zip(hash),
+            meter: self.meter.clone(),
         })
     }
 
@@ -209,6 +216,7 @@ impl Queue {
         let (mut origins, mut validator) = (Origins::default(), self.shared.validator());
         let mut checked = |task| validator.validate(task, at);
         for (index, task) in batch.tasks()?.enumerate() {
+            self.meter.reach(Stage::Checking, index, of);
             let task = match task {
                 Ok(task) => self.with_base(task, bases, &mut origins).await,
                 Err(refusal) => Err(refusal.into()),

@@ -21,6 +21,7 @@ use crate::domain::status::Status;
 use crate::domain::words::shortened;
 use crate::error::{Error, InvalidArgument};
 use crate::store::JsonText;
+use crate::store::meter::Stage;
 use crate::store::ops::{
     BatchEdit, Edit, Edited, PackedEdit, batch_members, find_batch_row, members_among, settings_of,
 };
@@ -98,6 +99,7 @@ impl Queue {
         let (mut edits, mut edited) = (Vec::with_capacity(tasks.len()), Vec::new());
         let (mut refused, mut bypassed, mut sizes) = (Vec::new(), Vec::new(), Sizes::default());
         for chunk in tasks.chunks(TASKS_PER_TRANSACTION) {
+            self.meter.reach(Stage::Checking, edits.len() + refused.len(), tasks.len());
             let ids = || chunk.iter().map(|one| one.task.id.clone());
             let runs = self.tasks_by_id(ids().collect()).await?;
             let mut runs = runs.into_iter().peekable();

@@ -28,7 +28,9 @@ impl Queue {
         let (given, rule) = (tasks.to_string(), "give a number from 1 to 2147483647");
         let tasks = i32::try_from(tasks).ok().filter(|tasks| *tasks > 0);
         let tasks = tasks.ok_or(SettingsRefusal { setting: "max_parallel", given, rule })?;
-        match self.write(SetMaxParallel { batch_id: batch.id.clone(), tasks }).await? {
+        let (batch_id, meter, total) = (batch.id.clone(), self.meter.clone(), batch.counts.total);
+        let write = self.write(SetMaxParallel { batch_id, tasks, meter });
+        match self.meter.count(total, write, |_| total).await? {
             true => Ok(()),
             false => Err(Error::NotFound { entity: "batch", id: batch.id.clone() }),
         }
@@ -99,7 +101,8 @@ impl Queue {
             return Ok(());
         }
         let task_ids = tasks.iter().map(|one| one.task.id.clone()).collect();
-        let changed = self.write(ExtendTimeouts { task_ids, seconds }).await?;
+        let write = self.write(ExtendTimeouts { task_ids, seconds });
+        let changed = self.meter.count(0, write, |changed| changed.len()).await?;
         for one in tasks {
             match self.task(&one.task.id).await?.state() {
                 Some(status) if !changed.contains(&one.task.id) => {

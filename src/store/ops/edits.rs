@@ -17,6 +17,7 @@ use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Upload, on, with_large_cache};
 use crate::store::fragments::Kept;
+use crate::store::meter::Meter;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_batches, leasehold_tasks, schedule_runs};
 use crate::store::sets::{Bulk, Ids, TASKS_PER_TRANSACTION};
@@ -140,6 +141,7 @@ pub(crate) struct EditTasks {
     pub by: String,
     /// When, in Unix seconds.
     pub at: f64,
+    pub meter: Meter,
 }
 
 impl Operation for EditTasks {
@@ -159,6 +161,7 @@ impl Operation for EditTasks {
         with_large_cache(conn, |conn| {
             let mut results = Vec::with_capacity(self.edits.len());
             for edits in self.edits.chunks(TASKS_PER_TRANSACTION) {
+                self.meter.reach_in_transaction(results.len(), self.edits.len())?;
                 results.extend(apply(conn, edits, Some(self), results.len())?);
             }
             Ok(results)

@@ -11,6 +11,7 @@ use crate::domain::json::{self, Value};
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, with_large_cache};
+use crate::store::meter::Meter;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_batches, leasehold_tasks};
 use crate::store::sets::TASKS_PER_TRANSACTION;
@@ -58,6 +59,7 @@ impl Operation for ExtendTimeouts {
 pub(crate) struct SetMaxParallel {
     pub batch_id: String,
     pub tasks: i32,
+    pub meter: Meter,
 }
 
 impl Operation for SetMaxParallel {
@@ -78,8 +80,9 @@ impl Operation for SetMaxParallel {
         }
         // Ended tasks need the limit too, since a retry copies it from them.
         let ids = member_ids(row.id, Vec::new()).run(conn)?;
-        for ids in ids.chunks(TASKS_PER_TRANSACTION) {
-            with_large_cache(conn, |conn| add_limit(conn, ids, &name))?;
+        for (number, chunk) in ids.chunks(TASKS_PER_TRANSACTION).enumerate() {
+            self.meter.reach_in_transaction(number * TASKS_PER_TRANSACTION, ids.len())?;
+            with_large_cache(conn, |conn| add_limit(conn, chunk, &name))?;
         }
         wake_workers(conn).map(|()| true)
     }

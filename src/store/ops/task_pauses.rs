@@ -14,6 +14,7 @@ use crate::domain::status::Status;
 use crate::domain::transition::{Principal, PrincipalType};
 use crate::store::engine::{AnyConn, Query, query, with_large_cache};
 use crate::store::fragments::Condition;
+use crate::store::meter::Meter;
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_task_pauses::dsl;
 use crate::store::sets::{Ids, TASKS_PER_TRANSACTION};
@@ -31,6 +32,7 @@ pub(crate) struct PauseTasks {
     pub batch_ids: Vec<String>,
     /// Who pauses them, when and why. Absent for a resume.
     pub pause: Option<(Principal, f64, Option<String>)>,
+    pub meter: Meter,
 }
 
 impl Operation for PauseTasks {
@@ -53,9 +55,10 @@ impl Operation for PauseTasks {
         let has_started = |id: &String| self.pause.is_some() && running.contains(id);
         ids.extend(self.task_ids.iter().filter(|id| !has_started(id)).cloned());
         let mut changed = HashSet::new();
-        for ids in ids.chunks(TASKS_PER_TRANSACTION) {
+        for (number, chunk) in ids.chunks(TASKS_PER_TRANSACTION).enumerate() {
+            self.meter.reach_in_transaction(number * TASKS_PER_TRANSACTION, ids.len())?;
             changed.extend(with_large_cache(conn, |conn| {
-                set_token(conn, ids, PAUSED, self.pause.is_some())
+                set_token(conn, chunk, PAUSED, self.pause.is_some())
             })?);
         }
         let named = self.task_ids.iter().filter(|id| changed.contains(*id)).chain(&self.batch_ids);

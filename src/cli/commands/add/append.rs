@@ -14,6 +14,7 @@ use crate::cli::args::operator::connect;
 use crate::cli::commands::{follow, wait};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::{say_base, say_why_batch_waits, warn_of_repeats};
+use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{dry_run, out};
 
 impl QueueOptions {
@@ -24,8 +25,11 @@ impl QueueOptions {
         labels: &Labels,
     ) -> Result<ExitCode, Failure> {
         let snapshot = environment::save(&queue, &self.state, &mut batch.template.settings)?;
-        let appended = queue.append_batch(batch.clone(), self.batch.append_by.as_deref()).await;
+        let tracker = Tracker::of_change("queuing", "queued");
+        let appended =
+            tracker.on(&queue).append_batch(batch.clone(), self.batch.append_by.as_deref()).await;
         queue.release(snapshot).await;
+        drop(tracker);
         let appended = appended.map_err(|error| labels.explain(error))?;
         if !self.follow && !out::is_terminal() {
             out::print(&format!("{}\n", appended.id))?;

@@ -34,7 +34,7 @@ pub(crate) struct Lines<R> {
     /// How much of `decoded` has been taken.
     cursor: usize,
     /// The number of the last line.
-    pub number: u64,
+    number: u64,
     begun: Option<Vec<u8>>,
     was_quiet: bool,
     has_ended: bool,

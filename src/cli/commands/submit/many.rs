@@ -3,7 +3,7 @@
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use std::fs::{self, File};
-use std::io::{self, BufReader};
+use std::io::{self, BufReader, IsTerminal};
 use std::os::fd::{AsFd, OwnedFd};
 use std::process::ExitCode;
 use std::sync::mpsc;
@@ -17,6 +17,7 @@ use leasehold::domain::notation::excerpt;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::task::SubmitRules;
 use leasehold::environment::Snapshot;
+use leasehold::internal::{Meter, Stage};
 use leasehold::types::Network;
 use leasehold::{Config, Error, NewTask, Queue, Spec, preview};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
@@ -33,6 +34,7 @@ use crate::cli::config::project::ProjectFile;
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::{say_merge, warn_of_bill, warn_of_hosts};
+use crate::cli::output::tracker::Tracker;
 
 /// At most this many tasks are read before they are stored,
 const MAX_TASKS: usize = 4000;
@@ -83,6 +85,9 @@ impl FromOptions {
         let atomic = self.atomic
             || lines.is_document().map_err(|error| unreadable(source, &error))?
             || is_file && names_others(source)?;
+        // The line would cover what the user is typing.
+        let is_typed = source == "-" && io::stdin().is_terminal();
+        let tracker = Tracker::start((!is_typed).then_some("queuing"), Some("queued"));
         let many = Many {
             source,
             report,
@@ -94,8 +99,8 @@ impl FromOptions {
             has_held: false,
         };
         match atomic {
-            true => many.store_together(lines, &rules).await,
-            false => many.store_each(lines, rules).await,
+            true => many.store_together(lines, &rules, &tracker.meter).await,
+            false => many.store_each(lines, rules, &tracker.meter).await,
         }?;
         Ok(ExitCode::SUCCESS)
     }
@@ -168,8 +173,6 @@ struct Many<'a> {
 /// Tasks from the input that are stored together.
 struct Batch {
     read: Vec<Read>,
-    /// The number of the last line.
-    line: u64,
     failure: Option<io::Error>,
 }
 
@@ -191,24 +194,37 @@ fn read_on(mut lines: Input, rules: &SubmitRules, batches: &mpsc::SyncSender<Bat
             }
             break;
         }
-        let batch = Batch { read, line: lines.line(), failure };
+        let batch = Batch { read, failure };
         is_more &= batches.send(batch).is_ok();
     }
 }
 
 impl Many<'_> {
     /// Each line for itself, as it comes.
-    async fn store_each(mut self, lines: Input, rules: SubmitRules) -> Result<(), Failure> {
+    async fn store_each(
+        mut self,
+        lines: Input,
+        rules: SubmitRules,
+        meter: &Meter,
+    ) -> Result<(), Failure> {
         let (send, batches) = mpsc::sync_channel(1);
         // The next tasks are read and checked while these are stored.
         thread::Builder::new().spawn(move || read_on(lines, &rules, &send))?;
-        for Batch { read, line, failure } in batches {
-            self.store(read).await?;
+        for Batch { read, failure } in batches {
+            let (tasks, before) = (read.len(), self.report.stored);
+            let last = read.last().map(|(position, _)| position.line);
+            // The ids are printed before a signal takes effect.
+            let store = async {
+                self.store(read).await?;
+                if let Some(line) = last {
+                    meter.advise(format!("submit what follows line {line} for the rest"));
+                }
+                Ok::<_, Failure>(self.report.stored - before)
+            };
+            meter.count(tasks, store, |stored| *stored).await?;
             if let Some(error) = failure {
-                self.report.clear();
                 return Err(unreadable(self.source, &error));
             }
-            self.report.progress(line);
         }
         self.report.end()
     }
@@ -252,7 +268,6 @@ impl Many<'_> {
                 Err(refused) => Err(refused),
                 Ok(Some(Err(Error::Store(error)))) if error.is_of_the_store() => {
                     self.report.write()?;
-                    self.report.clear();
                     return Err(Failure::Refused(format!(
                         "stopped at {line}: {error}; the tasks before it were queued"
                     )));
@@ -267,8 +282,21 @@ impl Many<'_> {
     }
 
     /// All lines or none.
-    async fn store_together(mut self, lines: Input, rules: &SubmitRules) -> Result<(), Failure> {
+    async fn store_together(
+        mut self,
+        lines: Input,
+        rules: &SubmitRules,
+        meter: &Meter,
+    ) -> Result<(), Failure> {
         let read = self.read_all(lines, rules)?;
+        let tasks = read.len();
+        meter.reach(Stage::Storing, 0, tasks);
+        let store = async { self.store_all(read).await.map(|()| self.report.stored) };
+        meter.count(tasks, store, |stored| *stored).await?;
+        self.report.end()
+    }
+
+    async fn store_all(&mut self, read: Vec<Read>) -> Result<(), Failure> {
         let (lines, mut tasks) = parted(read);
         let numbers: Vec<Position> = lines.iter().map(|(line, _)| *line).collect();
         let answers: Vec<Result<String, Refused>> = if tasks.is_empty() || tasks.len() < lines.len()
@@ -293,7 +321,7 @@ impl Many<'_> {
         for (line, answer) in numbers.into_iter().zip(answers) {
             self.report.answer(line, &answer);
         }
-        self.report.end()
+        self.report.write()
     }
 
     fn read_all(&self, mut lines: Input, rules: &SubmitRules) -> Result<Vec<Read>, Failure> {

@@ -101,11 +101,6 @@ impl<R: BufRead> Records<R> {
         }
     }
 
-    /// The number of the last line that was read.
-    pub(crate) fn line(&self) -> u64 {
-        self.lines.number
-    }
-
     /// Whether the input is a JSON document, and not JSON Lines. Waits for the first value.
     pub(crate) fn is_document(&mut self) -> io::Result<bool> {
         while self.layout.is_none() && self.read()? != Step::End {}

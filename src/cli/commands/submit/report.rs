@@ -1,8 +1,6 @@
-//! Reports on many tasks: ids on standard output, refusals and progress on standard error.
+//! Reports on many tasks: ids on standard output, and refusals on standard error.
 
 use std::fmt;
-use std::io::{IsTerminal, Write, stderr};
-use std::time::{Duration, Instant};
 
 use leasehold::client::NewTaskRefusal;
 use leasehold::domain::kinds::{ACTION_KINDS, COMMAND};
@@ -13,13 +11,8 @@ use serde::Serialize;
 
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::out;
+use crate::cli::output::{line, out};
 use crate::view::harmless::harmless_json;
-
-/// How often to show the progress.
-const EVERY: Duration = Duration::from_millis(250);
-/// Returns to the beginning of the line and clears the line.
-const CLEAR: &str = "\r\u{1b}[K";
 
 /// How many lines in a row that are not JSON are reported one by one. A CSV would otherwise fill the screen.
 const MAX_OTHER_FORMAT: u64 = 3;
@@ -93,13 +86,11 @@ pub(crate) struct Report {
     prefix: String,
     /// Output that has not been written yet.
     text: String,
-    stored: u64,
-    refused: u64,
+    pub(super) stored: usize,
+    refused: usize,
     /// How many lines in a row, up to now, are not JSON.
     other_format: u64,
     needs_format: bool,
-    is_terminal: bool,
-    said: Instant,
 }
 
 impl Report {
@@ -112,8 +103,6 @@ impl Report {
             text: String::new(),
             stored: 0,
             refused: 0,
-            is_terminal: stderr().is_terminal(),
-            said: Instant::now(),
         }
     }
 
@@ -155,7 +144,6 @@ impl Report {
     }
 
     fn say(&self, message: &str) {
-        self.clear();
         failure::say(&format!("{}{message}", self.prefix));
     }
 
@@ -168,34 +156,18 @@ impl Report {
     /// Writes the collected answers.
     pub(crate) fn write(&mut self) -> Result<(), Failure> {
         let text = std::mem::take(&mut self.text);
+        let _erased = out::is_terminal().then(line::erase);
         out::write(&text).map_err(|error| {
-            self.clear();
             Failure::Refused(format!(
                 "tasks were queued, but their ids cannot be written: {error}; nothing after them was submitted"
             ))
         })
     }
 
-    /// Shows the progress from time to time, if standard error is a terminal.
-    pub(crate) fn progress(&mut self, line: u64) {
-        if self.is_terminal && self.said.elapsed() >= EVERY {
-            self.said = Instant::now();
-            let Report { stored, refused, .. } = self;
-            let _ = write!(stderr(), "{CLEAR}line {line}: {stored} queued, {refused} rejected");
-        }
-    }
-
-    pub(crate) fn clear(&self) {
-        if self.is_terminal {
-            let _ = write!(stderr(), "{CLEAR}");
-        }
-    }
-
     /// Writes the remaining answers, and fails if a task was refused.
     pub(crate) fn end(mut self) -> Result<(), Failure> {
         self.report_omitted();
         self.write()?;
-        self.clear();
         let summary = match (self.refused, self.stored) {
             // An empty pipe is normal for a script that found no work.
             (0, 0) if !self.prefix.is_empty() => {

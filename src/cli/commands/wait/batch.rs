@@ -39,10 +39,7 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
     let (mut line, mut report) = (ProgressLine::default(), reporter());
     let on_event = move |event| match event {
         WaitEvent::Progress(batch) => line.draw(&batch),
-        event => {
-            line.erase();
-            report(event);
-        }
+        event => report(event),
     };
     let batch = queue.wait_batch(id, options, on_event).await.map_err(outcome_unknown)?;
     failure::say(&summary(&batch));

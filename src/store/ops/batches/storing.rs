@@ -11,6 +11,7 @@ use crate::domain::batch::task_name;
 use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, Evidence, on, with_large_cache};
 use crate::store::fragments::Kept;
+use crate::store::meter::Meter;
 use crate::store::ops::Operation;
 use crate::store::ops::dependencies::After;
 use crate::store::ops::holding::{Held, hold_back};
@@ -71,6 +72,7 @@ pub(crate) struct SubmitBatch {
     pub transition_ids: Arc<Vec<String>>,
     /// The idempotency key, and the hash of the batch.
     pub key: Option<(String, String)>,
+    pub meter: Meter,
 }
 
 impl Operation for SubmitBatch {
@@ -132,6 +134,7 @@ impl SubmitBatch {
     pub(super) fn insert_tasks(&self, conn: &mut AnyConn) -> QueryResult<()> {
         let mut offset = 0;
         while let Some(chunk) = Chunk::at(&self.tasks, offset) {
+            self.meter.reach_in_transaction(offset, self.tasks.len())?;
             match conn {
                 #[cfg(feature = "postgres")]
                 AnyConn::Postgres(c) => self.insert_on_postgres(c, &chunk)?,
@@ -147,7 +150,10 @@ impl SubmitBatch {
             ..self.first.held(after)
         });
         let held: Vec<_> = held.collect();
-        held.chunks(MAX_ROWS).try_for_each(|tasks| hold_back(conn, tasks, self.first.at))
+        held.chunks(MAX_ROWS).enumerate().try_for_each(|(number, tasks)| {
+            self.meter.reach_in_transaction(number * MAX_ROWS, held.len())?;
+            hold_back(conn, tasks, self.first.at)
+        })
     }
 
     /// Each statement reads its rows from one JSON array.
