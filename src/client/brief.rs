@@ -11,7 +11,7 @@ use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::meter::Stage;
-use crate::store::ops::{names_of, tasks_with_ids};
+use crate::store::ops::{names_of, outlines, tasks_with_ids};
 use crate::store::sets::TASKS_PER_TRANSACTION;
 
 /// The fields are those of [`Run`], or the answers of its methods. Times are in Unix seconds.
@@ -20,6 +20,7 @@ pub(super) struct Brief {
     pub name: Option<String>,
     pub status: String,
     pub chain_parent_id: Option<String>,
+    pub leased_by: Option<String>,
     pub created_at: f64,
     pub queued_at: f64,
     /// When it ended, or else when it was submitted.
@@ -30,7 +31,7 @@ pub(super) struct Brief {
     pub is_question: bool,
     /// Whether it has failed, or was cancelled because others did.
     pub is_failure: bool,
-    /// Only if it was asked for, or the task is running or given by its id or name.
+    /// Only if it was asked for, or the task is given by its id or name.
     pub row: Option<Box<Run>>,
 }
 
@@ -42,6 +43,7 @@ impl Brief {
             name,
             status: task.status.clone(),
             chain_parent_id: task.chain_parent_id.clone(),
+            leased_by: task.leased_by.clone(),
             created_at: task.created_at,
             queued_at: task.queued_at.unwrap_or(0.0),
             time: match task.state().is_some_and(Status::is_terminal) {
@@ -56,7 +58,7 @@ impl Brief {
             is_failure: matches!(task.state(), Some(Status::Failed | Status::TimedOut))
                 || is(ReasonCode::HALTED)
                 || is(ReasonCode::AFTER_FAILED),
-            row: (keeps_row || task.state() == Some(Status::Running)).then(|| Box::new(task)),
+            row: keeps_row.then(|| Box::new(task)),
         }
     }
 
@@ -84,16 +86,26 @@ impl Queue {
         let mut briefs = Vec::with_capacity(total);
         for ids in ids.chunks(TASKS_PER_TRANSACTION) {
             self.meter.reach(Stage::Selecting, briefs.len(), total);
-            let mut tasks = self.read(tasks_with_ids(ids.to_vec())).await?;
-            let ranks: HashMap<&String, usize> = ids.iter().zip(0..).collect();
-            tasks.sort_on_cached(|task| ranks.get(&task.id).copied());
-            // A failed read only costs the report its names.
-            let mut names = self.read(names_of(ids.to_vec())).await.unwrap_or_default();
-            for task in tasks {
-                let name = names.remove(&task.id);
-                briefs.push(Brief::of(task, name, keeps_rows));
-            }
+            let tasks = match keeps_rows {
+                true => self.named_rows(ids).await?,
+                false => self.read(outlines(ids.to_vec())).await?,
+            };
+            let (ranks, start) =
+                (HashMap::<_, usize>::from_iter(ids.iter().zip(0..)), briefs.len());
+            briefs.extend(tasks.into_iter().map(|(task, name)| Brief::of(task, name, keeps_rows)));
+            briefs[start..].sort_on_cached(|task| ranks.get(&task.id).copied());
         }
         Ok(briefs)
+    }
+
+    async fn named_rows(&self, ids: &[String]) -> Result<Vec<(Run, Option<String>)>, Error> {
+        // A failed read only costs a report its names.
+        let mut names = self.read(names_of(ids.to_vec())).await.unwrap_or_default();
+        let tasks = self.read(tasks_with_ids(ids.to_vec())).await?.into_iter();
+        let named = |task: Run| {
+            let name = names.remove(&task.id);
+            (task, name)
+        };
+        Ok(tasks.map(named).collect())
     }
 }

@@ -59,8 +59,8 @@ impl Queue {
         let workers = self.live_workers().await?;
         for one in running {
             let settings = stored.get(&one.task.id).and_then(|it| it.settings.as_ref().ok());
-            let owner = one.task.row.as_ref().and_then(|row| row.leased_by.as_ref());
-            let owner = workers.iter().find(|worker| Some(&worker.id) == owner);
+            let owner =
+                workers.iter().find(|worker| Some(&worker.id) == one.task.leased_by.as_ref());
             let (given, rule) = match (settings.and_then(|settings| settings.timeout), owner) {
                 (None, _) => (
                     "set".into(),

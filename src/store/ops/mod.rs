@@ -178,7 +178,7 @@ pub(crate) use schedules::EditSchedule;
 pub use schedules::{
     AddSchedule, ChangeSchedule, Fire, Fired, ScheduleChange, due_schedules, list_schedules,
 };
-pub(crate) use selection::{tasks_named, tasks_with};
+pub(crate) use selection::{outlines, tasks_named, tasks_with};
 pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
 pub(crate) use state_tokens::MarkTask;
 pub use steps::{StepRecord, StoreSteps, list_steps};
