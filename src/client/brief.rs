@@ -1,18 +1,10 @@
 //! What a selection remembers of each task. The whole rows of a large batch would take hundreds of megabytes.
 
-use std::collections::HashMap;
-
-use super::Queue;
-use super::left_out::TaskRef;
+use crate::client::left_out::TaskRef;
 use crate::domain::agent_outcome::AgentOutcome;
-use crate::domain::erased::Sort;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
-use crate::error::Error;
 use crate::store::Run;
-use crate::store::meter::Stage;
-use crate::store::ops::{names_of, outlines, tasks_with_ids};
-use crate::store::sets::TASKS_PER_TRANSACTION;
 
 /// The fields are those of [`Run`], or the answers of its methods. Times are in Unix seconds.
 pub(super) struct Brief {
@@ -72,40 +64,5 @@ impl Brief {
 
     pub fn label(&self) -> TaskRef {
         TaskRef { id: self.id.clone(), name: self.name.clone() }
-    }
-}
-
-impl Queue {
-    /// As [`Queue::tasks_by_id`].
-    pub(super) async fn briefs(
-        &self,
-        ids: Vec<String>,
-        keeps_rows: bool,
-    ) -> Result<Vec<Brief>, Error> {
-        let total = ids.len();
-        let mut briefs = Vec::with_capacity(total);
-        for ids in ids.chunks(TASKS_PER_TRANSACTION) {
-            self.meter.reach(Stage::Selecting, briefs.len(), total);
-            let tasks = match keeps_rows {
-                true => self.named_rows(ids).await?,
-                false => self.read(outlines(ids.to_vec())).await?,
-            };
-            let (ranks, start) =
-                (HashMap::<_, usize>::from_iter(ids.iter().zip(0..)), briefs.len());
-            briefs.extend(tasks.into_iter().map(|(task, name)| Brief::of(task, name, keeps_rows)));
-            briefs[start..].sort_on_cached(|task| ranks.get(&task.id).copied());
-        }
-        Ok(briefs)
-    }
-
-    async fn named_rows(&self, ids: &[String]) -> Result<Vec<(Run, Option<String>)>, Error> {
-        // A failed read only costs a report its names.
-        let mut names = self.read(names_of(ids.to_vec())).await.unwrap_or_default();
-        let tasks = self.read(tasks_with_ids(ids.to_vec())).await?.into_iter();
-        let named = |task: Run| {
-            let name = names.remove(&task.id);
-            (task, name)
-        };
-        Ok(tasks.map(named).collect())
     }
 }

@@ -8,7 +8,7 @@ use futures_util::future::join;
 use super::Queue;
 use super::brief::Brief;
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
-use super::selection::{Selected, Selection};
+use super::selection::{Selected, Selection, ids_of, oldest_first};
 use crate::domain::erased::Sort;
 use crate::domain::status::Status;
 use crate::domain::transition::{Principal, TransitionRefusal};
@@ -118,9 +118,7 @@ impl Queue {
         {
             report.skipped.extend(passed_over.map(|reason| LeftOut::new(task.label(), *reason)));
         }
-        tasks.sort_with(|Selected { task: a, .. }, Selected { task: b, .. }| {
-            a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
-        });
+        let tasks = oldest_first(tasks);
         let ids = || tasks.iter().map(|selected| selected.task.id.clone());
         let batches = self.batches_of(&tasks).await?;
         let batch_ids: HashSet<&str> = batches.iter().flatten().map(|id| &**id).collect();
@@ -142,8 +140,7 @@ impl Queue {
             let mut submitters = HashMap::new();
             for chunk in tasks.chunks(TASKS_PER_TRANSACTION) {
                 let Some(own) = self.identity() else { break };
-                let ids = chunk.iter().map(|one| one.task.id.clone()).collect();
-                let found = apart.submitters(ids).await.unwrap_or_default();
+                let found = apart.submitters(ids_of(chunk)).await.unwrap_or_default();
                 submitters.extend(found.into_iter().filter(|(_, submitter)| submitter != own));
             }
             (submitters, apart.snapshots(ids().collect()).await.unwrap_or_default())
@@ -207,15 +204,17 @@ impl Queue {
 
     /// Returns the batch of each task, if it has one.
     async fn batches_of(&self, tasks: &[Selected]) -> Result<Vec<Option<Arc<str>>>, Error> {
-        let others = tasks.iter().filter(|one| one.of_batch.is_none());
-        let (members, _) =
-            self.read(members_among(others.map(|one| one.task.id.clone()).collect())).await?;
-        let found: HashMap<_, _> =
-            members.into_iter().map(|it| (it.task_id, it.batch_id)).collect();
-        let batch = |one: &Selected| {
-            one.of_batch.clone().or_else(|| Some(found.get(&one.task.id)?.as_str().into()))
-        };
-        Ok(tasks.iter().map(batch).collect())
+        let mut batches = Vec::with_capacity(tasks.len());
+        for chunk in tasks.chunks(TASKS_PER_TRANSACTION) {
+            let others = ids_of(chunk.iter().filter(|one| one.of_batch.is_none()));
+            let (members, _) = self.read(members_among(others)).await?;
+            let found: HashMap<_, _> =
+                members.into_iter().map(|it| (it.task_id, it.batch_id)).collect();
+            batches.extend(chunk.iter().map(|one| {
+                one.of_batch.clone().or_else(|| Some(found.get(&one.task.id)?.as_str().into()))
+            }));
+        }
+        Ok(batches)
     }
 
     /// Returns the batches that have no waiting tasks besides the selected ones.

@@ -12,9 +12,12 @@ use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
+use crate::store::meter::Stage;
 use crate::store::ops::{
-    Preference, batch_names, member_ids, names_of, retried_among, tasks_named, tasks_with,
+    Preference, batch_names, member_ids, names_of, outlines, retried_among, tasks_named,
+    tasks_with, tasks_with_ids,
 };
+use crate::store::sets::TASKS_PER_TRANSACTION;
 
 /// The tasks that an operation applies to.
 ///
@@ -267,37 +270,32 @@ impl Queue {
     /// As [`Queue::select`], with the tasks that are given by id or name but fail a condition.
     pub(super) async fn candidates(&self, selection: &Selection) -> Result<Vec<Selected>, Error> {
         selection.check()?;
-        let (mut tasks, mut named, mut matched) = (Vec::new(), HashSet::new(), HashSet::new());
-        let (mut wanted, mut passed_over) = (HashSet::new(), HashMap::new());
-        let mut batches = HashMap::new();
-        let mut by_id: HashSet<String> = selection.ids.iter().cloned().collect();
-        let preference = || self.preference_of(selection);
-        let briefs = |ids| self.briefs(ids, selection.with_rows);
+        let (mut tasks, preference) = (Vec::new(), || self.preference_of(selection));
+        let read = |ids| self.read_selected(ids, selection.with_rows);
         if selection.words.is_none() {
             let ids = self.read(tasks_with(selection.statuses.clone())).await?;
-            tasks = oldest_first(briefs(ids).await?);
+            tasks = oldest_first(read(ids).await?);
         }
         if !selection.ids.is_empty() {
-            tasks = briefs(selection.ids.clone()).await?;
-            matched.extend(selection.ids.iter().cloned());
+            tasks = read(selection.ids.clone()).await?;
+            tasks.iter_mut().for_each(|one| one.is_by_id = true);
         }
         for word in selection.words.iter().flatten() {
             let missing = match self.named_among(word, preference).await {
                 Ok(Named::Task(task)) => {
-                    named.insert(task.id.clone());
-                    let is_id =
+                    let is_by_id =
                         task.id == *word || word.len() >= MIN_PREFIX && task.id.starts_with(word);
-                    by_id.extend(is_id.then(|| task.id.clone()));
                     let name =
                         self.labels(vec![task.id.clone()]).await.pop().and_then(|it| it.name);
-                    tasks.push(Brief::of(*task, name, true));
+                    let task = Brief::of(*task, name, true);
+                    tasks.push(Selected { is_named: true, is_by_id, ..Selected::of(task) });
                     continue;
                 }
                 Ok(Named::Batch(batch)) => {
-                    let (id, start) = (Arc::<str>::from(&*batch.id), tasks.len());
-                    tasks.extend(self.selected_of_batch(batch.id, selection).await?);
-                    batches
-                        .extend(tasks[start..].iter().map(|it| (it.id.clone(), Arc::clone(&id))));
+                    let id = Arc::<str>::from(&*batch.id);
+                    let mut members = self.selected_of_batch(batch.id, selection).await?;
+                    members.iter_mut().for_each(|one| one.of_batch = Some(Arc::clone(&id)));
+                    tasks = joined(tasks, members);
                     continue;
                 }
                 Err(error) => error,
@@ -307,109 +305,165 @@ impl Queue {
             }
             let pattern: Vec<char> = word.chars().collect();
             let ids = self.read(tasks_named(move |name| matches(&pattern, name))).await?;
-            let matching = oldest_first(briefs(ids).await?);
+            let mut matching = oldest_first(read(ids).await?);
             if matching.is_empty() {
                 return Err(missing);
             }
-            let ids: Vec<String> = matching.iter().map(|task| task.id.clone()).collect();
+            let ids = ids_of(&matching);
             let others =
                 if selection.prefers_own { self.passed_over(&ids).await? } else { HashMap::new() };
             let mut others: HashMap<_, _> = others
                 .into_iter()
                 .map(|(id, name)| (id, LeftOutReason::OtherSubmitter(name)))
                 .collect();
-            let own = matching.iter().filter(|task| task.is_work && !others.contains_key(&task.id));
-            let mut own = Vec::from_iter(own.map(|task| task.id.clone()));
+            let own = matching.iter().filter(|one| one.task.is_work);
+            let mut own = ids_of(own.filter(|one| !others.contains_key(&one.task.id)));
             if let Some(submitter) = &selection.submitter {
                 let others = self.not_submitted_by(&own, submitter).await?;
                 own.retain(|id| !others.contains(id));
             }
             others.extend(self.in_other_repositories(own).await?);
-            wanted.extend(ids.iter().filter(|id| !others.contains_key(*id)).cloned());
-            passed_over.extend(others);
-            matched.extend(ids);
-            tasks.extend(matching);
+            for one in &mut matching {
+                one.passed_over = others.remove(&one.task.id).map(Box::new);
+            }
+            tasks = joined(tasks, matching);
         }
+        merge_repeated(&mut tasks);
         if let Some(submitter) = &selection.submitter {
-            let ids = Vec::from_iter(tasks.iter().map(|task| task.id.clone()));
-            let others = self.not_submitted_by(&ids, submitter).await?;
-            if let Some(id) = named.intersection(&others).next() {
+            let others = self.not_submitted_by(&ids_of(&tasks), submitter).await?;
+            if let Some(one) =
+                tasks.iter().find(|one| one.is_named && others.contains(&one.task.id))
+            {
+                let id = &one.task.id;
                 let given =
                     format!("selected as one of {submitter}, who has not submitted it ({id})");
                 let rule = "leave out the submitter";
                 return Err(InvalidArgument { what: "the task", given, rule }.into());
             }
-            tasks.retain(|task| !others.contains(&task.id));
+            tasks.retain(|one| !others.contains(&one.task.id));
         }
-        let (now, mut seen) = (self.shared.clock.now(), HashSet::new());
-        let mut selected = Vec::with_capacity(tasks.len());
-        for task in tasks {
-            let (is_named, is_admitted) = (named.contains(&task.id), selection.admits(&task, now));
-            let has_turns = selection.with_turns && task.has_prompt;
-            if (is_named || is_admitted || has_turns) && seen.insert(task.id.clone()) {
-                let batch = batches.remove(&task.id);
-                let is_wanted = is_named || batch.is_some() || wanted.contains(&task.id);
-                let of_batch = batch.filter(|_| !is_named && !matched.contains(&task.id));
-                let passed_over = passed_over.remove(&task.id).filter(|_| !is_wanted).map(Box::new);
-                let is_by_id = by_id.contains(&task.id);
-                selected.push(Selected {
-                    turn_of: None,
-                    task,
-                    is_named,
-                    is_by_id,
-                    of_batch,
-                    is_admitted,
-                    passed_over,
-                });
-            }
-        }
+        let now = self.shared.clock.now();
+        tasks.retain_mut(|one| {
+            one.is_admitted = selection.admits(&one.task, now);
+            one.is_named || one.is_admitted || selection.with_turns && one.task.has_prompt
+        });
         if selection.with_turns {
-            for (at, task) in self.other_turns(&selected, selection.with_rows).await? {
-                let is_admitted = selection.admits(&task, now);
-                let is_whole = selected[at].is_named || selected[at].of_batch.is_some();
-                let turn_of = is_whole.then(|| selected[at].task.id.clone());
-                selected.push(Selected { turn_of, is_admitted, ..Selected::of(task) });
+            for (at, turn) in self.other_turns(&tasks, selection.with_rows).await? {
+                let is_admitted = selection.admits(&turn.task, now);
+                let is_whole = tasks[at].is_named || tasks[at].of_batch.is_some();
+                let turn_of = is_whole.then(|| tasks[at].task.id.clone());
+                tasks.push(Selected { turn_of, is_admitted, ..turn });
             }
-            selected.retain(|one| one.is_named || one.is_admitted);
+            tasks.retain(|one| one.is_named || one.is_admitted);
         }
         if selection.without_retried {
-            let ids = selected.iter().map(|selected| selected.task.id.clone()).collect();
-            let retried = self.read(retried_among(ids)).await?;
-            selected.retain(|selected| selected.is_named || !retried.contains(&selected.task.id));
+            let mut retried = HashSet::new();
+            for chunk in tasks.chunks(TASKS_PER_TRANSACTION) {
+                retried.extend(self.read(retried_among(ids_of(chunk))).await?);
+            }
+            tasks.retain(|one| one.is_named || !retried.contains(&one.task.id));
         }
-        Ok(selected)
+        Ok(tasks)
     }
 
     async fn selected_of_batch(
         &self,
         id: String,
         selection: &Selection,
-    ) -> Result<Vec<Brief>, Error> {
-        let Selection { statuses, statuses_in_batches, with_earlier_tries, with_rows, .. } =
-            selection;
+    ) -> Result<Vec<Selected>, Error> {
+        let Selection { statuses, statuses_in_batches, with_earlier_tries, .. } = selection;
         let statuses = if statuses.is_empty() { statuses_in_batches } else { statuses };
         let statuses = if *with_earlier_tries { Vec::new() } else { statuses.clone() };
-        let latest = self.briefs(self.read(member_ids(id, statuses)).await?, *with_rows).await?;
+        let read = |ids| self.read_selected(ids, selection.with_rows);
+        let latest = read(self.read(member_ids(id, statuses)).await?).await?;
         if !with_earlier_tries {
             return Ok(latest);
         }
-        let parents = |tasks: &[Brief]| {
-            Vec::from_iter(tasks.iter().filter_map(|it| it.chain_parent_id.clone()))
+        let parents = |tasks: &[Selected]| {
+            Vec::from_iter(tasks.iter().filter_map(|one| one.task.chain_parent_id.clone()))
         };
         let (mut tasks, mut ids) = (Vec::new(), parents(&latest));
         while !ids.is_empty() {
-            let earlier = self.briefs(ids, *with_rows).await?;
+            let earlier = read(ids).await?;
             ids = parents(&earlier);
-            tasks.extend(earlier);
+            tasks = joined(tasks, earlier);
         }
-        tasks.extend(latest);
-        Ok(tasks)
+        Ok(joined(tasks, latest))
+    }
+
+    /// As [`Queue::tasks_by_id`].
+    pub(super) async fn read_selected(
+        &self,
+        ids: Vec<String>,
+        keeps_rows: bool,
+    ) -> Result<Vec<Selected>, Error> {
+        let total = ids.len();
+        let mut selected = Vec::with_capacity(total);
+        for ids in ids.chunks(TASKS_PER_TRANSACTION) {
+            self.meter.reach(Stage::Selecting, selected.len(), total);
+            let tasks = match keeps_rows {
+                true => self.named_rows(ids).await?,
+                false => self.read(outlines(ids.to_vec())).await?,
+            };
+            let (ranks, start) =
+                (HashMap::<_, usize>::from_iter(ids.iter().zip(0..)), selected.len());
+            let briefs = tasks.into_iter().map(|(task, name)| Brief::of(task, name, keeps_rows));
+            selected.extend(briefs.map(Selected::of));
+            selected[start..].sort_on_cached(|one| ranks.get(&one.task.id).copied());
+        }
+        Ok(selected)
+    }
+
+    async fn named_rows(&self, ids: &[String]) -> Result<Vec<(Run, Option<String>)>, Error> {
+        // A failed read only costs a report its names.
+        let mut names = self.read(names_of(ids.to_vec())).await.unwrap_or_default();
+        let tasks = self.read(tasks_with_ids(ids.to_vec())).await?.into_iter();
+        let named = |task: Run| {
+            let name = names.remove(&task.id);
+            (task, name)
+        };
+        Ok(tasks.map(named).collect())
     }
 }
 
-fn oldest_first(mut tasks: Vec<Brief>) -> Vec<Brief> {
-    tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
+pub(super) fn ids_of<'a>(tasks: impl IntoIterator<Item = &'a Selected>) -> Vec<String> {
+    tasks.into_iter().map(|one| one.task.id.clone()).collect()
+}
+
+pub(super) fn oldest_first(mut tasks: Vec<Selected>) -> Vec<Selected> {
+    tasks.sort_with(|Selected { task: a, .. }, Selected { task: b, .. }| {
+        a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id))
+    });
     tasks
+}
+
+/// Makes no second copy of a large batch.
+fn joined(mut first: Vec<Selected>, mut second: Vec<Selected>) -> Vec<Selected> {
+    if first.len() < second.len() {
+        second.splice(..0, first);
+        return second;
+    }
+    first.append(&mut second);
+    first
+}
+
+/// Keeps each task in its first place, with the strongest way in which it was selected.
+fn merge_repeated(tasks: &mut Vec<Selected>) {
+    let mut places = HashMap::with_capacity(tasks.len());
+    let firsts =
+        tasks.iter().enumerate().map(|(at, one)| *places.entry(&one.task.id).or_insert(at));
+    let firsts: Vec<usize> = firsts.collect();
+    for (at, first) in firsts.iter().enumerate() {
+        // The two are the same unless the task is repeated.
+        let Ok([first, again]) = tasks.get_disjoint_mut([*first, at]) else { continue };
+        first.is_named |= again.is_named;
+        first.is_by_id |= again.is_by_id;
+        first.of_batch = first.of_batch.take().and(again.of_batch.take());
+        first.passed_over = first.passed_over.take().and(again.passed_over.take());
+        first.task.row = first.task.row.take().or(again.task.row.take());
+    }
+    let mut is_first = firsts.into_iter().enumerate().map(|(at, first)| at == first);
+    tasks.retain(|_| is_first.next().unwrap_or(true));
 }
 
 /// Whether a glob pattern matches the whole name.

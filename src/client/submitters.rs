@@ -9,6 +9,7 @@ use crate::domain::submitter::{SubmitterFilter, is_submitter};
 use crate::error::{Error, InvalidArgument};
 use crate::store::Run;
 use crate::store::ops::{Preference, submitters_of};
+use crate::store::sets::TASKS_PER_TRANSACTION;
 
 impl Queue {
     /// Returns a handle of the same queue that records `identity` as the submitter of new tasks, batches and schedules, such
@@ -57,7 +58,11 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn submitters(&self, ids: Vec<String>) -> Result<HashMap<String, String>, Error> {
-        self.read(submitters_of(ids)).await
+        let mut submitters = HashMap::new();
+        for ids in ids.chunks(TASKS_PER_TRANSACTION) {
+            submitters.extend(self.read(submitters_of(ids.to_vec())).await?);
+        }
+        Ok(submitters)
     }
 
     /// Whether a submitter is known, and is another user or token than this identity.

@@ -3,7 +3,6 @@
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
-use super::brief::Brief;
 use super::left_out::LeftOutReason;
 use super::selection::Selected;
 use super::{Queue, Selection};
@@ -54,7 +53,7 @@ impl Queue {
         &self,
         selected: &[Selected],
         keeps_rows: bool,
-    ) -> Result<Vec<(usize, Brief)>, Error> {
+    ) -> Result<Vec<(usize, Selected)>, Error> {
         let is_work =
             |one: &Selected| !one.is_by_id && one.passed_over.is_none() && one.task.has_prompt;
         let works = Vec::from_iter(
@@ -81,8 +80,11 @@ impl Queue {
             owners.extend(own.map(|turn| (turn.clone(), at)));
         }
         selected.iter().for_each(|one| _ = owners.remove(&one.task.id));
-        let others = self.briefs(owners.keys().cloned().collect(), keeps_rows).await?;
-        Ok(others.into_iter().filter_map(|turn| Some((*owners.get(&turn.id)?, turn))).collect())
+        let others = self.read_selected(owners.keys().cloned().collect(), keeps_rows).await?;
+        Ok(others
+            .into_iter()
+            .filter_map(|turn| Some((*owners.get(&turn.task.id)?, turn)))
+            .collect())
     }
 
     /// Whether all work of a batch has ended, with its replies, repairs and merges.

@@ -1,6 +1,7 @@
 //! Changing tasks that have not started.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use diesel::sqlite::Sqlite;
@@ -78,6 +79,8 @@ pub(crate) struct PackedEdit {
     name: Option<Box<str>>,
     args: Box<str>,
     variables: Option<Box<str>>,
+    /// How its settings differ from the common ones. A new command gives each task its own hash of the old one.
+    settings: Difference,
     common: Arc<Common>,
 }
 
@@ -85,20 +88,44 @@ pub(crate) struct PackedEdit {
 #[derive(Debug, PartialEq)]
 struct Common {
     needs: Vec<String>,
-    settings: Box<str>,
+    settings: Arc<str>,
     stdin: Option<Vec<u8>>,
     priority: Option<i32>,
     start: Option<f64>,
     reply_to: Option<String>,
 }
 
+/// A text as a replacement of one part of a similar one.
+#[derive(Debug, Clone)]
+struct Difference {
+    replaced: Range<usize>,
+    by: Box<str>,
+}
+
+impl Difference {
+    fn between(base: &str, text: &str) -> Difference {
+        let same = base.bytes().zip(text.bytes()).take_while(|(a, b)| a == b).count();
+        let start = text.floor_char_boundary(same);
+        let ends = base[start..].bytes().rev().zip(text[start..].bytes().rev());
+        let end = text.ceil_char_boundary(text.len() - ends.take_while(|(a, b)| a == b).count());
+        Difference { replaced: start..base.len() - (text.len() - end), by: text[start..end].into() }
+    }
+
+    fn applied_to(&self, base: &str) -> String {
+        [&base[..self.replaced.start], &self.by, &base[self.replaced.end..]].concat()
+    }
+}
+
 impl Edit {
     /// Shares what it can with the `previous` edit.
     pub(crate) fn packed(self, previous: Option<&PackedEdit>) -> PackedEdit {
         let Edit { task_id, args, needs, settings, stdin, priority } = self;
+        let text = settings.sealed_text(&task_id);
+        let base =
+            previous.map_or_else(|| text.as_str().into(), |it| Arc::clone(&it.common.settings));
         let common = Common {
             needs,
-            settings: settings.sealed_text(&task_id).as_str().into(),
+            settings: base,
             stdin,
             priority,
             start: settings.when.not_before,
@@ -110,6 +137,7 @@ impl Edit {
             args: json::dumps(&args).as_str().into(),
             variables: (!settings.env.is_empty())
                 .then(|| json::dumps(&settings.env).as_str().into()),
+            settings: Difference::between(&common.settings, &text),
             name: settings.name.map(Into::into),
             common: same.cloned().unwrap_or_else(|| Arc::new(common)),
         }
@@ -295,24 +323,16 @@ SELECT * FROM {rows} WHERE TRUE ON CONFLICT (task_id) DO UPDATE SET name = exclu
         ],
         shared: &[],
     };
-    let times = changes.iter().map(|(PackedEdit { name, common, .. }, row)| {
+    let texts = changes.iter().map(|(PackedEdit { name, settings, common, .. }, row)| {
         let (named_at, start) = (name.as_ref().map(|_| row.created_at), common.start);
-        [named_at, start, start.filter(|_| row.status != Status::Queued.as_str())]
-            .map(|at| Some(at?.to_string()))
+        let times = [named_at, start, start.filter(|_| row.status != Status::Queued.as_str())];
+        (settings.applied_to(&common.settings), times.map(|at| Some(at?.to_string())))
     });
-    let times: Vec<_> = times.collect();
-    let rows = changes.iter().zip(&times).map(|((edit, row), times)| {
+    let texts: Vec<_> = texts.collect();
+    let rows = changes.iter().zip(&texts).map(|((edit, row), (settings, times))| {
         let [named_at, start, wake_at] = times.each_ref().map(Option::as_deref);
         let (name, variables) = (edit.name.as_deref(), edit.variables.as_deref());
-        [
-            Some(row.id.as_str()),
-            name,
-            Some(&edit.common.settings),
-            variables,
-            named_at,
-            start,
-            wake_at,
-        ]
+        [Some(row.id.as_str()), name, Some(settings), variables, named_at, start, wake_at]
     });
     UPSERT.run(conn, rows)?;
     for (edit, row) in changes {
@@ -322,4 +342,18 @@ SELECT * FROM {rows} WHERE TRUE ON CONFLICT (task_id) DO UPDATE SET name = exclu
         on!(&mut *conn, c => c.upload(stdin.len(), |c| update.execute(c)))?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::Difference;
+
+    proptest! {
+        #[test]
+        fn a_difference_restores_its_text(base in "[aäéĩ€₭]{0,5}", text in "[aäéĩ€₭]{0,5}") {
+            prop_assert_eq!(Difference::between(&base, &text).applied_to(&base), text);
+        }
+    }
 }
