@@ -25,12 +25,14 @@ SHOWN = {
     "sweep": ["status", "counts"],
     "sweep.2": ["batch", "results"],
     "pending": ["counts", "max_parallel"],
+    "title": ["branch", "result"],
 }
 
 
 def fill_store(home: Home) -> dict[str, Any]:
     """Leaves tasks of every status, and returns the contents of expected.json."""
-    worker = home.spawn("leasehold", "worker", "--lease-ttl", "10s", "--concurrency", "4")
+    options = ("--lease-ttl", "10s", "--concurrency", "4", "--allow-repository", f"{home.path}/site.git")
+    worker = home.spawn("leasehold", "worker", *options)
     pruned = home.ended(home.run("submit", "command", "--key", "gone:1", "--", "true"))["id"]
     home.run("prune")
     home.run("pause", "--kind", "agent")
@@ -55,6 +57,7 @@ def fill_store(home: Home) -> dict[str, Any]:
         "discarded": home.branch("touch broken; false"),
         **home.sweep("sweep"),
     }
+    tasks |= fill_repository(home)
     home.run("cancel", tasks["cancelled"])
     for task in tasks.values():
         home.ended(task)
@@ -93,7 +96,39 @@ def fill_store(home: Home) -> dict[str, Any]:
             for task, fields in SHOWN.items()
         },
         "diffs": {"typo": home.run("diff", "typo")},
+        "merged_diff": home.execute("sh", "-c", "cd site; leasehold diff --merged").stdout.strip(),
     }
+
+
+def fill_repository(home: Home) -> dict[str, str]:
+    """Leaves a finished merge in the repository `site`. On PostgreSQL, also a result that only a bundle has."""
+    create = """git init -qb main site; cd site; git config user.name t; git config user.email t@example.com
+        echo home >index; git add .; git commit -qm First
+        git clone -q --bare . ../site.git; git remote add origin ~/site.git; git fetch -q
+        echo unpushed >draft; git add .; git commit -qm Second"""
+    home.execute("sh", "-ec", create).check_returncode()
+    add = ("add", "--worktree", "--cwd", "site", "--name")
+    tasks = {"merged": home.run(*add, "title", "--merge", "--check", "true", "--", "sh", "-c", "echo Home >index")}
+    tasks["finished_merge"] = until(lambda: (home.json("show", "title")["result"] or {}).get("merge_task"))
+    assert home.ended(tasks["finished_merge"])["status"] == "completed"
+    if home.engine == "postgres":
+        tasks["bundled"] = home.run(*add, "page", "--hold", "--", "sh", "-c", "cp draft page")
+        # The worker then uses its own clone.
+        away = (home.path / "site").rename(home.path / "away")
+        home.run("resume", "page")
+        assert home.ended("page")["status"] == "completed"
+        away.rename(home.path / "site")
+    return tasks
+
+
+def save_repository(home: Home, directory: Path) -> None:
+    """Saves the commits and references of `site`, and its reflogs, which have the results of checks."""
+    export = home.execute("git", "-C", "site", "fast-export", "--all")
+    export.check_returncode()
+    logs = shutil.copytree(home.path / "site/.git/logs", directory / f"{home.engine}-site/logs")
+    Path(logs).with_name("commits").write_text(export.stdout)
+    for file in filter(Path.is_file, Path(logs).rglob("*")):
+        file.write_text(anonymous(home, file.read_text()))
 
 
 def review(home: Home, tasks: dict[str, str]) -> dict[str, str]:
@@ -167,6 +202,7 @@ def record(program: str | Path, directory: Path) -> None:
         with Home(program, engine) as home:
             expected[engine] = fill_store(home)
             save_store(home, directory)
+            save_repository(home, directory)
     write_json(directory / "expected.json", expected)
     with Home(program) as home:
         (directory / "interface.txt").write_text("\n".join(interface.verbs(home)) + "\n")
