@@ -58,6 +58,9 @@ async fn has_work(state: &State) -> Option<bool> {
     if !state.nothing_runs() || state.total_concurrency() == 0 {
         return Some(!state.nothing_runs());
     }
+    if state.empty_until.get().is_some_and(|until| until > services.clock.now() + NIGHT) {
+        return Some(false);
+    }
     let due = has_work_within(services.current_offer(), services.clock.now(), NIGHT);
     // A task may have been claimed meanwhile.
     Some(services.reader.read(due).await.ok()? || !state.nothing_runs())

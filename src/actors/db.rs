@@ -9,13 +9,13 @@ use tracing::{Span, debug};
 
 use super::DeathWatch;
 use super::services::Services;
-use crate::store::Store;
-use crate::store::ops::change_mark;
-use crate::store::watch::{Change, Watch};
+use crate::store::ops::{EventMark, change_mark, probe};
+use crate::store::watch::{ANNOUNCE_EVERY, Change, Watch};
+use crate::store::{Query, Store};
 
 /// How long the timer does not poll after a poll has failed. Each poll would open connections to servers that are failing over.
 const POLL_BACKOFF: Duration = Duration::from_millis(500);
-/// After this long without a write, SQLite's poll interval grows by [`QUIET_FACTOR`], to save CPU on an idle worker.
+/// After this long without a write, the poll interval grows by [`QUIET_FACTOR`], to save CPU on an idle worker.
 const QUIET_AFTER: Duration = Duration::from_secs(1);
 const QUIET_FACTOR: u32 = 3;
 
@@ -29,11 +29,20 @@ struct Flush;
 #[rtype(result = "()")]
 struct Look;
 
+/// Sends a probe to the watch, on this channel.
+#[derive(Message)]
+#[rtype(result = "()")]
+struct Probe(String);
+
 /// Serializes the writes of the actors, on its own thread.
 pub(crate) struct DbActor {
     services: Arc<Services>,
     store: Store,
     mark: Option<i64>,
+    /// What the last probe has read.
+    events: Option<EventMark>,
+    /// Whether a timer is set that announces the plain changes.
+    will_announce: bool,
     /// When the mark could not be read, if the last poll failed.
     failed_at: Option<Instant>,
     /// Whether a [`Look`] is on its way.
@@ -56,6 +65,8 @@ impl DbActor {
             services,
             store,
             mark: None,
+            events: None,
+            will_announce: false,
             failed_at: None,
             is_asked,
             is_announced,
@@ -69,9 +80,14 @@ impl DbActor {
 
     /// Whether nothing has been written for a while, on a store whose every write wakes the watch.
     fn is_quiet(&self) -> bool {
-        self.watch.is_some()
-            && !self.store.is_postgres()
-            && self.last_write_at.elapsed() > QUIET_AFTER
+        let is_told = self.watch.is_some() && !self.store.is_postgres() || !self.must_poll();
+        is_told && self.last_write_at.elapsed() > QUIET_AFTER
+    }
+
+    /// After a failed tick, polling finds the moment for the next one: nobody announces the end of an outage or of a lock.
+    fn must_poll(&self) -> bool {
+        !self.watch.as_ref().is_some_and(Watch::is_reliable)
+            || self.services.due.has_tick_failed.load(Ordering::Relaxed)
     }
 
     /// Sets the timer of the next poll, in place of an earlier one.
@@ -93,9 +109,10 @@ impl DbActor {
     fn look_for_changes(&mut self) {
         let _in = self.span.clone().entered();
         let is_announced = self.is_announced.swap(false, Ordering::AcqRel);
-        let mark = self.store.read(&change_mark());
-        let mark = mark.inspect_err(|error| debug!(%error, "cannot poll for changes")).ok();
-        self.failed_at = mark.is_none().then(Instant::now);
+        let read = self.must_poll().then(|| self.store.read(&change_mark())).transpose();
+        self.failed_at = read.is_err().then(Instant::now);
+        let mark =
+            read.inspect_err(|error| debug!(%error, "cannot poll for changes")).ok().flatten();
         // The first mark counts as a change, also after an outage: nobody knows what came before it.
         let last = std::mem::replace(&mut self.mark, mark);
         if is_announced || (mark.is_some() && mark != last) {
@@ -114,7 +131,10 @@ impl Actor for DbActor {
         let (address, is_asked) = (ctx.address(), Arc::clone(&self.is_asked));
         let is_announced = Arc::clone(&self.is_announced);
         let watch = Watch::start(self.store.url(), move |change| {
-            is_announced.fetch_or(change != Change::Possible, Ordering::AcqRel);
+            if let Change::Probe(channel) = change {
+                return address.do_send(Probe(channel));
+            }
+            is_announced.fetch_or(change == Change::Announced, Ordering::AcqRel);
             if !is_asked.swap(true, Ordering::AcqRel) {
                 address.do_send(Look);
             }
@@ -138,12 +158,30 @@ impl Handler<Look> for DbActor {
     }
 }
 
+impl Handler<Probe> for DbActor {
+    type Result = ();
+
+    fn handle(&mut self, Probe(channel): Probe, _: &mut Self::Context) {
+        // After an error the watch misses the probe, and polling takes over.
+        let events = self.store.try_statement(|conn| probe(channel).run(conn)).flatten();
+        if events.is_some() && std::mem::replace(&mut self.events, events) != events {
+            self.services.due.store_changed();
+        }
+    }
+}
+
 impl Handler<Flush> for DbActor {
     type Result = ();
 
-    fn handle(&mut self, _: Flush, _: &mut Self::Context) {
+    fn handle(&mut self, _: Flush, ctx: &mut Self::Context) {
         let services = Arc::clone(&self.services);
         let _in = services.enter("db", &self.span);
         services.writer.run(&mut self.store);
+        if self.store.has_unannounced() && !std::mem::replace(&mut self.will_announce, true) {
+            ctx.run_later(ANNOUNCE_EVERY, |actor, _| {
+                actor.will_announce = false;
+                actor.store.announce();
+            });
+        }
     }
 }

@@ -32,6 +32,8 @@ const FORGET_EVERY: Duration = Duration::from_secs(3600);
 /// How often the clock of leases is read. A new worker gives others
 /// [`RENEWAL_WAIT`](crate::domain::clocks::RENEWAL_WAIT) to notice a jump.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
+/// How often unchanged GPUs and obstacles are reported again, in seconds. A failover may have lost them.
+const REPORT_AGAIN: f64 = 300.0;
 const MAX_OBSTACLES: usize = 50;
 /// The pause after a failed renewal.
 const RENEW_AGAIN: Duration = Duration::from_millis(250);
@@ -129,13 +131,13 @@ async fn beat(state: &State, last: &LastBeat) -> Result<(), StoreError> {
     };
     let written = services.writer.write(heartbeat, Lane::First).await;
     written.inspect_err(|error| warn!(%error, "no heartbeat"))?;
-    if report.1.is_some() || last.borrow().as_ref().is_some_and(|(_, (_, gpus, _))| gpus.is_some())
-    {
+    let (last_at, (_, gpus, host)) = last.borrow().clone().unwrap_or_default();
+    let is_repeated = (at / REPORT_AGAIN).floor() != (last_at / REPORT_AGAIN).floor();
+    if report.1 != gpus || is_repeated && gpus.is_some() {
         let gpus = ReportGpus { worker_id: services.worker_id.clone(), gpus: report.1.clone() };
         services.writer.write(gpus, Lane::First).await?;
     }
-    let is_told = |(_, (.., host)): &(f64, Report)| *host != HostReport::default();
-    if report.2 != HostReport::default() || last.borrow().as_ref().is_some_and(is_told) {
+    if report.2 != host || is_repeated && host != HostReport::default() {
         let host = ReportHost { worker_id: services.worker_id.clone(), report: report.2.clone() };
         services.writer.write(host, Lane::First).await?;
     }
@@ -242,9 +244,17 @@ async fn check_leases(state: &State) {
     }
 }
 
+/// Notices a jump of the clock in time to renew the leases. A worker without tasks has none, and its ticks read the clock too.
 async fn watch_clock(state: &State) {
     loop {
-        if let Err(error) = state.check_clock().await {
+        let has_tasks = !state.nothing_runs();
+        if has_tasks && state.services.shares_a_server() {
+            // Earlier releases and lionagi do not announce a cancel or a requeue.
+            state.services.due.lease_check.notify_one();
+        }
+        if (has_tasks || !state.services.shares_a_server())
+            && let Err(error) = state.check_clock().await
+        {
             debug!(%error, "cannot read the clock");
         }
         sleep(LOOK_EVERY).await;

@@ -13,7 +13,6 @@ use std::time::Duration;
 use actix::{Actor, ActorFutureExt, AsyncContext, Context, WrapFuture};
 use futures_util::FutureExt;
 use metrics::counter;
-use tokio::time::timeout;
 use tracing::{Instrument, Span, info, warn};
 
 use super::DeathWatch;
@@ -89,10 +88,8 @@ impl OutboxActor {
     /// Looks again after `pause`, or as soon as something may be due.
     fn wait(&mut self, pause: Option<Duration>, ctx: &mut Context<Self>) {
         let state = Rc::clone(&self.state);
-        let tick = state.services.config.tick;
-        let pause = pause.map_or(tick, |pause| pause.min(tick));
         let woken = async move {
-            if timeout(pause, state.services.due.notifications.notified()).await.is_ok() {
+            if state.until_woken(&state.services.due.notifications, pause).await {
                 tokio::time::sleep(BURST).await;
             }
         };

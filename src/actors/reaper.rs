@@ -119,7 +119,12 @@ impl Pass {
         {
             info!(wanted, "the concurrency was changed");
         }
+        let seen = seen.without_unused_limits();
         let quiet = seen.quiet_until(look.wall);
+        // A claim pass reports a wrong clock.
+        let is_empty =
+            seen.is_empty() && (look.wall - services.clock.now()).abs() <= services.times.margin;
+        state.empty_until.set(quiet.filter(|_| is_empty).map(|next| next.unwrap_or(f64::INFINITY)));
         if quiet.is_some() {
             state.clock_seen(look);
             state.jumps.borrow_mut().waits(&[], services.clock.steady());

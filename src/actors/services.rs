@@ -49,6 +49,9 @@ pub(crate) struct Due {
     pub tick: Notify,
     /// Whether the next tick must look at the store. Otherwise it only fills free slots with the tasks that it knows.
     pub must_look: AtomicBool,
+    /// Whether something else than the timer has asked for the next tick.
+    pub is_woken: AtomicBool,
+    pub has_tick_failed: AtomicBool,
     pub notifications: Notify,
     /// Whether there may be new notifications that nobody has looked for yet.
     pub may_have_to_notify: AtomicBool,
@@ -63,6 +66,7 @@ pub(crate) struct Due {
 impl Due {
     /// There is room for another task.
     pub fn fill(&self) {
+        self.is_woken.store(true, Ordering::Relaxed);
         self.tick.notify_one();
         self.news.notify_one();
     }

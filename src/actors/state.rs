@@ -132,6 +132,8 @@ pub(crate) struct State {
     pub unanswered_claims: RefCell<HashSet<String>>,
     /// Whether the worker knows tasks that it can claim without a look at the queue.
     pub knows_more: Cell<bool>,
+    /// If the last tick found nothing queued, due or unsent: the Unix time at which something is due, or infinity.
+    pub empty_until: Cell<Option<f64>>,
     /// Whether a running task is waiting for other tasks.
     pub has_waiting_tasks: Cell<bool>,
     /// When the tick of [`State::check_batches_soon`] comes, or came.
@@ -187,6 +189,7 @@ impl State {
             claiming: RefCell::default(),
             unanswered_claims: RefCell::default(),
             knows_more: Cell::default(),
+            empty_until: Cell::default(),
             has_waiting_tasks: Cell::default(),
             batch_check: Cell::default(),
             lease_checks: Cell::default(),
@@ -415,6 +418,19 @@ impl State {
     pub fn wake_after(&self, pause: Duration) -> JoinHandle<()> {
         let due = Arc::clone(&self.services.due);
         self.later(pause, async move { due.wake() })
+    }
+
+    /// Waits for `woken`, and returns whether it came before the end of `pause`. The wait also ends after the time of a tick. Without
+    /// a pause, it goes on while the ticks find the store empty, since they have then done the caller's check.
+    pub async fn until_woken(&self, woken: &Notify, pause: Option<Duration>) -> bool {
+        let config = &self.services.config;
+        let time = pause.map_or(config.tick, |pause| pause.min(config.tick));
+        while tokio::time::timeout(time, woken.notified()).await.is_err() {
+            if pause.is_some() || !config.own_ticks || self.empty_until.get().is_none() {
+                return false;
+            }
+        }
+        true
     }
 
     /// Makes sure that a full tick follows, which finds a batch that has ended. Tasks that end close together share one.

@@ -48,7 +48,10 @@ impl WorkerActor {
                 Ok(ticked) => debug!(?ticked, "tick"),
                 Err(error) => warn!(%error, "tick"),
             }
-            actor.steps.state.services.due.ticked.notify_one();
+            let state = &actor.steps.state;
+            state.empty_until.update(|until| until.filter(|_| result.is_ok()));
+            state.services.due.has_tick_failed.store(result.is_err(), Ordering::Relaxed);
+            state.services.due.ticked.notify_one();
             for waiter in waiters {
                 let _ = waiter.send(result.clone());
             }
@@ -96,8 +99,14 @@ impl Steps {
                 return Ok(Ticked { claimed, ..Ticked::default() });
             }
         }
+        let is_empty = || self.state.empty_until.get().is_some();
+        let was_idle = !due.is_woken.swap(false, Ordering::Relaxed) && is_empty();
         self.heartbeat.send(Beat).await??;
         let reaped = self.reaper.send(Reap).await??;
+        // The reaper has just seen that there is nothing to claim, and the last pass has released all reservations.
+        if was_idle && is_empty() && self.state.nothing_runs() {
+            return Ok(reaped);
+        }
         let mut claimed = self.claim_rounds().await?;
         // Without a timer of ticks, no later one would start the tasks that wait for `nvidia-smi`.
         while !self.state.services.config.own_ticks && self.state.services.gpus.settle().await {

@@ -97,7 +97,7 @@ pub struct RuntimeConfig {
     /// Whether the worker ticks by itself. Otherwise only [`Handle::tick`](crate::Handle::tick) makes it claim.
     pub own_ticks: bool,
     /// How often the worker checks for changes by other processes. It hears of most of them at once. A SQLite store
-    /// without recent writes is checked a third as often.
+    /// without recent writes is checked a third as often, and a PostgreSQL store only while its notifications do not arrive.
     pub poll: Duration,
     /// The most claims of one tick.
     pub limit: usize,

@@ -15,7 +15,7 @@ use diesel::result::QueryResult;
 use super::connection::Store;
 use super::engine::{AnyConn, Evidence, TxError, check_transaction, lock_keys};
 use super::error::{StoreError, is_busy, is_connection_lost};
-use super::ops::{Made, Operation, PlainChange, Submit, insert_together};
+use super::ops::{BEATS, Made, Operation, PlainChange, Submit, insert_together, is_announced};
 #[cfg(feature = "postgres")]
 use crate::domain::erased::Sort;
 use crate::process::stretch::stretched;
@@ -188,10 +188,13 @@ impl Store {
     }
 
     fn run_alone(&mut self, mut job: Box<dyn Job + '_>) {
+        if BEATS.contains(&job.name()) && self.try_statement(|conn| job.run(conn)).is_some() {
+            return job.answer(Ok(()));
+        }
         let result = loop {
             let patience = job.deadline().saturating_duration_since(Instant::now());
             let write = AssertUnwindSafe(|| {
-                let result = self.in_transaction(patience, &mut |conn| {
+                let result = self.in_transaction(patience, is_announced(job.name()), &mut |conn| {
                     lock_keys(conn, job.exclusive_keys())?;
                     job.run(conn)
                 });
@@ -237,7 +240,8 @@ impl Store {
     fn try_batch(&mut self, jobs: &mut Jobs, ran: &mut usize) -> Result<(), TxError<()>> {
         let now = Instant::now();
         let patience = jobs.iter().map(|job| job.deadline().saturating_duration_since(now)).min();
-        self.try_transaction(patience.unwrap_or_default(), |conn| {
+        let is_announced = jobs.iter().any(|job| is_announced(job.name()));
+        self.try_transaction(patience.unwrap_or_default(), is_announced, |conn| {
             lock_keys(conn, jobs.iter().flat_map(|job| job.exclusive_keys()).collect())?;
             // The wait for these locks does not count towards MAX_TIME.
             let began = Instant::now();

@@ -23,7 +23,7 @@ use self::open::blame_full_disk;
 use super::compat::stand_ins;
 use super::engine::{
     AnyConn, Evidence, IDLE_LIMIT, LONGEST_WAIT, Query, TxError, Work, allow_slow_link, is_idle,
-    lock_keys, write_tx,
+    lock_keys, write_and_announce,
 };
 use super::erased::with_stand_ins;
 use super::error::{
@@ -33,7 +33,7 @@ use super::files::pin::Pin;
 use super::inspect::Verdict;
 #[cfg(feature = "postgres")]
 use super::ops::{Made, PlainChange, make_plain_changes};
-use super::ops::{Operation, is_stored};
+use super::ops::{Operation, is_announced, is_stored};
 use super::url::StoreUrl;
 use crate::process::stretch::stretched;
 
@@ -55,6 +55,8 @@ pub struct Store {
     /// When the server of the connection was last checked for a failover.
     #[cfg_attr(not(feature = "postgres"), expect(dead_code, reason = "SQLite has no failover"))]
     checked_at: Option<Instant>,
+    /// Whether plain changes wait for [`Store::announce`].
+    has_unannounced: bool,
     test_hook: Option<TestHook>,
 }
 
@@ -81,6 +83,7 @@ impl Store {
             conn,
             pin,
             checked_at: Some(Instant::now()),
+            has_unannounced: false,
             test_hook: None,
         })
     }
@@ -95,6 +98,7 @@ impl Store {
             verdict: Verdict::Ready,
             conn: None,
             checked_at: None,
+            has_unannounced: false,
             pin: None,
             test_hook: None,
         }
@@ -137,6 +141,7 @@ impl Store {
             verdict: self.verdict.clone(),
             conn: None,
             checked_at: None,
+            has_unannounced: false,
             pin: self.pin(),
             test_hook: self.test_hook.clone(),
         }
@@ -167,11 +172,12 @@ impl Store {
         }
         self.call_test_hook(O::NAME, operation.subject());
         let mut output = None;
-        let result = self.in_transaction(stretched(LONGEST_WAIT), &mut |conn| {
-            lock_keys(conn, operation.exclusive_keys())?;
-            output = Some(operation.run(conn)?);
-            Ok(())
-        });
+        let result =
+            self.in_transaction(stretched(LONGEST_WAIT), is_announced(O::NAME), &mut |conn| {
+                lock_keys(conn, operation.exclusive_keys())?;
+                output = Some(operation.run(conn)?);
+                Ok(())
+            });
         let evidence = output.as_ref().and_then(|output| operation.evidence(output));
         self.conclude(result, evidence, O::NAME)?;
         output.ok_or(StoreError::Interrupted)
@@ -250,6 +256,7 @@ impl Store {
     pub(super) fn in_transaction(
         &mut self,
         patience: Duration,
+        is_announced: bool,
         body: &mut Work<'_>,
     ) -> Result<(), TxError<()>> {
         let (mut tries, mut reconnected, began) = (1, false, Instant::now());
@@ -262,7 +269,7 @@ impl Store {
                 }
                 body(conn)
             };
-            match self.try_transaction(patience, once) {
+            match self.try_transaction(patience, is_announced, once) {
                 Err(TxError::NotBegun(error) | TxError::Undone(error))
                     if (is_connection_lost(&error) || is_read_only_session(&error))
                         && !reconnected =>
@@ -291,11 +298,12 @@ impl Store {
     pub(super) fn try_transaction<T>(
         &mut self,
         patience: Duration,
+        is_announced: bool,
         body: impl FnOnce(&mut AnyConn) -> QueryResult<T>,
     ) -> Result<T, TxError<T>> {
         // Taken out of `self`, so that a panic drops the connection and its open transaction.
         let mut conn = self.take_connection().map_err(TxError::NoConnection)?;
-        let result = write_tx(&mut conn.conn, patience, body);
+        let result = write_and_announce(&mut conn.conn, patience, is_announced, body);
         let checked = if result.is_ok() { conn.confirm_commit() } else { conn.check() };
         checked.map_err(TxError::NoConnection)?;
         let is_read_only =
@@ -312,14 +320,45 @@ impl Store {
         &mut self,
         changes: &[PlainChange<'_>],
     ) -> HashMap<String, Made> {
-        let Ok(mut conn) = self.take_connection() else { return HashMap::new() };
-        let AnyConn::Postgres(postgres) = &mut conn.conn else { return HashMap::new() };
-        let made = make_plain_changes(postgres, changes);
-        if !matches!(&made, Err(error) if is_connection_lost(error) || is_read_only_session(error))
+        self.has_unannounced = true;
+        let made = self.try_statement(|conn| match conn {
+            AnyConn::Postgres(c) => make_plain_changes(c, changes),
+            AnyConn::Sqlite(_) => Ok(HashMap::new()),
+        });
+        made.unwrap_or_default()
+    }
+
+    /// Whether [`Store::announce`] has something to announce.
+    pub(crate) fn has_unannounced(&self) -> bool {
+        self.has_unannounced
+    }
+
+    /// Announces the plain changes so far. They do not announce themselves, because PostgreSQL commits transactions that notify
+    /// one at a time, each with its own disk sync.
+    pub(crate) fn announce(&mut self) {
+        self.has_unannounced = false;
+        #[cfg(feature = "postgres")]
+        self.try_statement(|conn| {
+            diesel::connection::SimpleConnection::batch_execute(conn, super::engine::ANNOUNCE)
+        });
+    }
+
+    /// Runs one statement on the open connection to PostgreSQL, outside a transaction. This saves the check for a failover, so the
+    /// statement itself must notice a server that no longer accepts writes. Returns nothing after an error, or without a connection.
+    pub(crate) fn try_statement<T>(
+        &mut self,
+        statement: impl FnOnce(&mut AnyConn) -> QueryResult<T>,
+    ) -> Option<T> {
+        if !self.is_postgres() {
+            return None;
+        }
+        let mut conn = self.conn.take()?;
+        let result = statement(&mut conn.conn);
+        if !matches!(&result, Err(error) if is_connection_lost(error) || is_read_only_session(error))
         {
             self.conn = Some(conn);
         }
-        made.unwrap_or_default()
+        result.ok()
     }
 
     fn take_connection(&mut self) -> Result<Guarded, StoreError> {

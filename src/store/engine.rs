@@ -103,6 +103,16 @@ pub(super) const IDLE_LIMIT: Duration = Duration::from_secs(10);
 const KEEPALIVES: &str = "SET LOCAL tcp_keepalives_idle = 5; SET LOCAL tcp_keepalives_interval = 1; \
     SET LOCAL tcp_keepalives_count = 5; SET LOCAL tcp_user_timeout = '10s'";
 
+/// NULL if this session can write. Otherwise the `target_session_attrs` of a better server. On a standby it is not `read-write`,
+/// since a role may be read-only on all servers.
+#[cfg(feature = "postgres")]
+pub(super) const BETTER_TARGET: &str = "CASE WHEN pg_is_in_recovery() THEN 'primary'
+    WHEN current_setting('transaction_read_only')::boolean THEN 'read-write' END";
+
+/// Wakes those who listen. Workers of earlier releases poll, and would tick after each commit if this used the channel of new tasks.
+#[cfg(feature = "postgres")]
+pub(super) const ANNOUNCE: &str = "NOTIFY leasehold_changes";
+
 /// Gives the open transaction time for transfers whose size is not known beforehand.
 pub(super) fn allow_slow_link(conn: &mut AnyConn) -> QueryResult<()> {
     match conn {
@@ -234,10 +244,20 @@ pub(crate) fn write_tx<T>(
     patience: Duration,
     body: impl FnOnce(&mut AnyConn) -> QueryResult<T>,
 ) -> Result<T, TxError<T>> {
+    write_and_announce(conn, patience, false, body)
+}
+
+/// As [`write_tx`]. The commit also wakes those who listen, if it `is_announced`.
+pub(super) fn write_and_announce<T>(
+    conn: &mut AnyConn,
+    patience: Duration,
+    is_announced: bool,
+    body: impl FnOnce(&mut AnyConn) -> QueryResult<T>,
+) -> Result<T, TxError<T>> {
     begin(conn, patience).map_err(TxError::NotBegun)?;
     let result = body(conn).and_then(|value| check_transaction(conn).map(|()| value));
     match result {
-        Ok(value) => match commit(conn) {
+        Ok(value) => match commit(conn, is_announced) {
             Ok(()) => Ok(value),
             Err(error) => Err(TxError::AtCommit(error, value)),
         },
@@ -273,11 +293,18 @@ pub(crate) fn begin(conn: &mut AnyConn, patience: Duration) -> QueryResult<()> {
 }
 
 /// Commits. Call [`check_transaction`] first.
-pub(crate) fn commit(conn: &mut AnyConn) -> QueryResult<()> {
+#[cfg_attr(
+    not(feature = "postgres"),
+    expect(unused_variables, reason = "SQLite announces nothing")
+)]
+fn commit(conn: &mut AnyConn, is_announced: bool) -> QueryResult<()> {
     match conn {
-        // After a failed statement, COMMIT rolls back and still reports success. The SELECT fails instead.
+        // After a failed statement, COMMIT rolls back and still reports success. The statement before it fails instead.
         #[cfg(feature = "postgres")]
-        AnyConn::Postgres(c) => c.batch_execute("SELECT 1; COMMIT"),
+        AnyConn::Postgres(c) => c.batch_execute(&format!(
+            "{}; COMMIT",
+            if is_announced { ANNOUNCE } else { "SELECT 1" }
+        )),
         AnyConn::Sqlite(c) => AnsiTransactionManager::commit_transaction(c),
     }
 }

@@ -149,6 +149,23 @@ impl<T: Query> Query for Kept<T> {
 
 impl<T, Conn> RunQueryDsl<Conn> for Kept<T> {}
 
+/// Two writes as one statement of PostgreSQL. It returns the rows of the first.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Both<A, B>(pub A, pub B);
+
+impl<DB: Backend, A: QueryFragment<DB>, B: QueryFragment<DB>> QueryFragment<DB> for Both<A, B> {
+    fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, DB>) -> QueryResult<()> {
+        out.push_sql("WITH second AS (");
+        self.1.walk_ast(out.reborrow())?;
+        out.push_sql(") ");
+        self.0.walk_ast(out)
+    }
+}
+
+impl<A: Query, B> Query for Both<A, B> {
+    type SqlType = A::SqlType;
+}
+
 impl<DB: Backend> QueryFragment<DB> for Condition {
     fn walk_ast<'b>(&'b self, mut out: AstPass<'_, 'b, DB>) -> QueryResult<()> {
         out.push_sql(self.0);

@@ -1,5 +1,7 @@
-//! Wakes a worker as soon as another program has written to the store. If this misses something, the worker finds it at its next
-//! regular look at the change mark.
+//! Tells its owner as soon as another program has written to the store. The owner also polls, unless the watch is reliable.
+//!
+//! On PostgreSQL, a trigger announces new tasks, and this release announces its other writes. Other programs' transitions are
+//! found by the next probe, and their remaining changes by the next tick.
 
 #[cfg(feature = "postgres")]
 mod postgres;
@@ -7,6 +9,8 @@ mod postgres;
 use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -17,8 +21,12 @@ use tracing::debug;
 use super::url::StoreUrl;
 use crate::process::os;
 
-/// The pause before another try to watch.
-const TRY_AGAIN: Timespec = Timespec { tv_sec: 1, tv_nsec: 0 };
+/// The shortest time between two announcements of changes, so that a busy queue does not cause a tick for each commit. New tasks
+/// are exempt.
+pub(crate) const ANNOUNCE_EVERY: Duration = Duration::from_millis(40);
+/// The pause before another try to watch. It doubles up to [`MAX_BACKOFF`] while the server delivers no notifications.
+const TRY_AGAIN: Duration = Duration::from_secs(1);
+const MAX_BACKOFF: Duration = Duration::from_secs(300);
 /// The pauses between looks after something was written to the log of SQLite, in microseconds. The commit can be seen only
 /// after the log was synced, and nothing tells when.
 const PAUSES: [u64; 8] = [0, 100, 200, 400, 800, 1600, 3200, 6400];
@@ -27,19 +35,22 @@ const BUSY_PAUSES: [u64; 2] = [4800, 8000];
 const BUSY: Duration = Duration::from_millis(1);
 
 /// How sure the watch is that the store has changed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[cfg_attr(not(feature = "postgres"), expect(dead_code, reason = "SQLite announces nothing"))]
 pub(crate) enum Change {
     /// Only the change mark can tell.
     Possible,
     /// A commit was announced, or an announcement may have been missed. The worker must wake whatever the change mark shows.
-    #[cfg_attr(not(feature = "postgres"), expect(dead_code, reason = "SQLite announces nothing"))]
     Announced,
+    /// Only a [probe](super::ops::probe) can tell. The owner must send one to this channel, or the watch becomes unreliable.
+    Probe(String),
 }
 
 /// A thread that watches the store. It ends when this is dropped.
 #[derive(Debug)]
 pub(crate) struct Watch {
     _open: OwnedFd,
+    is_reliable: Arc<AtomicBool>,
 }
 
 impl Watch {
@@ -49,18 +60,42 @@ impl Watch {
     /// The system cannot start a thread or open a pipe.
     pub fn start(url: &StoreUrl, look: impl Fn(Change) + Send + 'static) -> io::Result<Watch> {
         let (closed, _open) = os::pipe(true)?;
-        let url = url.clone();
+        let (url, is_reliable) = (url.clone(), Arc::new(AtomicBool::new(false)));
+        let watch = Watch { _open, is_reliable: Arc::clone(&is_reliable) };
         thread::Builder::new().name("leasehold-watch".into()).spawn(move || {
-            while let Err(error) = watch(&url, closed.as_fd(), &look) {
+            let mut pause = Duration::ZERO;
+            loop {
+                let result = match &url {
+                    StoreUrl::Sqlite(path) => watch_sqlite(path, closed.as_fd(), &look),
+                    #[cfg(feature = "postgres")]
+                    StoreUrl::Postgres(url) => {
+                        postgres::watch(url, closed.as_fd(), &is_reliable, &look)
+                    }
+                    #[cfg(not(feature = "postgres"))]
+                    StoreUrl::Postgres(_) => Ok(()),
+                };
+                let Err(error) = result else { return };
                 debug!(%error, "cannot watch the store at the moment");
-                if !matches!(ended(closed.as_fd(), None, Some(&TRY_AGAIN)), Ok(false)) {
+                let was_reliable = is_reliable.swap(false, Ordering::AcqRel);
+                pause = match error.kind() {
+                    io::ErrorKind::TimedOut | io::ErrorKind::Unsupported if !was_reliable => {
+                        (pause * 2).clamp(TRY_AGAIN, MAX_BACKOFF)
+                    }
+                    _ => TRY_AGAIN,
+                };
+                if !matches!(ended(closed.as_fd(), None, Some(pause)), Ok(false)) {
                     return;
                 }
                 // Something may have been missed.
                 look(Change::Possible);
             }
         })?;
-        Ok(Watch { _open })
+        Ok(watch)
+    }
+
+    /// Whether announcements are known to arrive, which makes polling unnecessary. They never do on SQLite.
+    pub fn is_reliable(&self) -> bool {
+        self.is_reliable.load(Ordering::Acquire)
     }
 }
 
@@ -68,37 +103,15 @@ impl Watch {
 fn ended(
     closed: BorrowedFd<'_>,
     source: Option<BorrowedFd<'_>>,
-    timeout: Option<&Timespec>,
+    timeout: Option<Duration>,
 ) -> io::Result<bool> {
+    let timeout = timeout.map(Timespec::try_from).transpose().map_err(io::Error::other)?;
     let source = source.unwrap_or(closed);
     let mut fds = [PollFd::new(&closed, PollFlags::IN), PollFd::new(&source, PollFlags::IN)];
-    match poll(&mut fds, timeout) {
+    match poll(&mut fds, timeout.as_ref()) {
         Ok(_) => Ok(!fds[0].revents().is_empty()),
         Err(Errno::INTR) => Ok(false),
         Err(error) => Err(error.into()),
-    }
-}
-
-/// Calls `look` until the watch ends.
-fn watch(url: &StoreUrl, closed: BorrowedFd<'_>, look: &impl Fn(Change)) -> io::Result<()> {
-    match url {
-        StoreUrl::Sqlite(path) => watch_sqlite(path, closed, look),
-        #[cfg(feature = "postgres")]
-        StoreUrl::Postgres(url) => {
-            let mut listener = postgres::Listener::connect(url)?;
-            // Nobody was listening until now.
-            look(Change::Announced);
-            loop {
-                while listener.was_told()? {
-                    look(Change::Announced);
-                }
-                if ended(closed, Some(listener.socket()?), None)? {
-                    return Ok(());
-                }
-            }
-        }
-        #[cfg(not(feature = "postgres"))]
-        StoreUrl::Postgres(_) => Err(io::ErrorKind::Unsupported.into()),
     }
 }
 

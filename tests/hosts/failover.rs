@@ -89,7 +89,8 @@ fn as_root_a_running_task_survives_a_restart_and_a_promotion() {
         primary.stop("immediate");
         standby.promote();
         assert_runs_a_task(&bench, "the promotion");
-        let listeners = "SELECT count(*) FROM pg_stat_activity WHERE query = 'LISTEN leasehold'";
+        let listeners =
+            "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'LISTEN leasehold;%'";
         until(|| check(standby.sql(listeners) == "1", "nobody is listening"));
         assert_ends_in_first_attempt(&bench, &id);
         assert!(!reader.read(&list_events(Some(cursor), 10)).unwrap().unwrap().is_empty());

@@ -282,6 +282,8 @@ pub const ALL: [Hot; 34] = [
             RUNS_KEY,
             BATCH_KEY,
             BATCH_STATUSES,
+            QUEUE,
+            NOTIFICATIONS_DUE,
         ],
         run: |on, tag| {
             on.read(&ops::conditions(id(tag, 1)));

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use tokio::time::timeout;
 use tracing::warn;
 
 use crate::actors::services::Services;
@@ -39,10 +38,11 @@ pub(crate) async fn watch(state: Rc<State>) {
     loop {
         let pause = announcer.check(&mut seen).await.unwrap_or_else(|error| {
             warn!(%error, "cannot check for notifications of the default receiver");
-            AFTER_ERROR
+            Some(AFTER_ERROR)
         });
         tokio::time::sleep(INTERVAL).await;
-        let _ = timeout(pause.saturating_sub(INTERVAL), services.due.news.notified()).await;
+        let pause = pause.map(|pause| pause.saturating_sub(INTERVAL));
+        state.until_woken(&services.due.news, pause).await;
     }
 }
 
@@ -82,18 +82,21 @@ struct Announcer<'a> {
 }
 
 impl Announcer<'_> {
-    /// Returns when to check again. `seen` is the drained period of the last check, and when it was first seen.
-    async fn check(&self, seen: &mut Option<(Drained, Instant)>) -> Result<Duration, Error> {
+    /// Returns when to check again, unless a change or a tick will do. `seen` is the drained period of the last check, and when it was first seen.
+    async fn check(
+        &self,
+        seen: &mut Option<(Drained, Instant)>,
+    ) -> Result<Option<Duration>, Error> {
         let period = self.catch_up().await?;
         let same = seen.take().filter(|(earlier, _)| Some(*earlier) == period);
         if let Some(period) = period {
             let (_, since) = *seen.insert(same.unwrap_or((period, Instant::now())));
             if let Some(left) = QUIET.checked_sub(since.elapsed()) {
-                return Ok(left);
+                return Ok(Some(left));
             }
             self.report(period).await?;
         }
-        Ok(self.services.config.tick)
+        Ok(None)
     }
 
     /// Announces all that is due, without waiting for [`QUIET`].

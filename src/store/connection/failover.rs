@@ -8,9 +8,9 @@ use diesel::sql_types::{Nullable, Text};
 
 use super::Store;
 use super::guarded::Guarded;
-use super::postgres::{BETTER_TARGET, better_server};
+use super::postgres::better_server;
 use super::settings::Mode;
-use crate::store::engine::AnyConn;
+use crate::store::engine::{AnyConn, BETTER_TARGET};
 use crate::store::error::StoreError;
 use crate::store::migrate::{migrate, with_migration_lock};
 use crate::store::prelude::*;

@@ -8,7 +8,7 @@ use diesel::dsl::sql;
 use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::settings::{BUSY_TIMEOUT_MS, Mode};
-use crate::store::engine::AnyConn;
+use crate::store::engine::{AnyConn, BETTER_TARGET};
 use crate::store::error::advice::NOT_COMPILED;
 use crate::store::error::{StoreError, one_line};
 use crate::store::prelude::*;
@@ -17,11 +17,6 @@ use crate::store::url::may_have_secret;
 
 /// The timeout of a reader that has a standby and tries to reach the primary. Its query waits meanwhile.
 const SHORT_TIMEOUT: &str = "&connect_timeout=2";
-
-/// NULL if this session can write. Otherwise the `target_session_attrs` of a better server. On a standby it is not `read-write`,
-/// since a role may be read-only on all servers.
-pub(super) const BETTER_TARGET: &str = "CASE WHEN pg_is_in_recovery() THEN 'primary'
-    WHEN current_setting('transaction_read_only')::boolean THEN 'read-write' END";
 
 /// Whether a new connection has prepared statements of Diesel. They come from another client of a pooler. Diesel numbers
 /// the statements of each client from 0, so a worker could execute the statement of another one.

@@ -22,6 +22,7 @@ mod kept_leases;
 mod leases;
 mod limits;
 mod lineage;
+mod listeners;
 mod listing;
 mod merges;
 mod missed_runs;
@@ -128,6 +129,7 @@ pub(crate) use limits::Room;
 pub(crate) use limits::missing_limit;
 pub use limits::{CloseLimit, RemoveLimit, SetLimit, list_limits};
 pub(crate) use lineage::{latest_retry, retried_among};
+pub(crate) use listeners::{BEATS, EventMark, is_announced, probe};
 pub(crate) use listing::{
     Search, Settled, agent_results, count_matches, matching_positions, search_page, settled_page,
     waiting_needs,

@@ -7,6 +7,7 @@ use super::batches::{DUE, batch_row};
 use super::change::{Change, WORKER, swap};
 use super::dependencies::{Awaited, awaited};
 use super::limits::next_opening;
+use super::outbox::UNSENT;
 use super::quotas::BOUNDED;
 use super::tasks::locked_status;
 use crate::domain::compat::stored_text::UNREADABLE_SCHEDULE;
@@ -17,12 +18,12 @@ use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::domain::words::short_id;
 use crate::store::engine::{AnyConn, Evidence, Query, query};
-use crate::store::fragments::{Condition, Kept};
+use crate::store::fragments::{Condition, Kept, QUEUED};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::{
-    leasehold_batches, leasehold_limits, leasehold_quotas, leasehold_schedules, leasehold_tasks,
-    leasehold_workers, schedule_runs,
+    dispatch_outbox, leasehold_batches, leasehold_limits, leasehold_quotas, leasehold_schedules,
+    leasehold_tasks, leasehold_workers, schedule_runs,
 };
 
 const PAGE_ROWS: i64 = 500;
@@ -82,6 +83,8 @@ pub struct Glance {
     /// Whether a worker could not read a cron expression, and may have postponed a firing.
     has_unread_schedules: bool,
     has_due_batches: bool,
+    first_queued: Option<String>,
+    first_unsent: Option<f64>,
 }
 
 impl Glance {
@@ -99,6 +102,19 @@ impl Glance {
             && !self.has_unread_schedules
             && !self.has_due_batches;
         is_quiet.then_some(next)
+    }
+
+    /// Leaves out closed limits and quotas if no task is queued, since their opening would start nothing.
+    pub(crate) fn without_unused_limits(self) -> Glance {
+        match self.first_queued {
+            Some(_) => self,
+            None => Glance { has_closed_limits: false, has_quotas: false, ..self },
+        }
+    }
+
+    /// Whether no task is queued and no notification is unsent.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.first_queued.is_none() && self.first_unsent.is_none()
     }
 }
 
@@ -143,6 +159,16 @@ pub fn glance(worker_id: String) -> impl Query<Output = Glance> {
                     .filter(Condition(UNREADABLE_SCHEDULE)),
             ),
             exists(leasehold_batches::table.filter(DUE)),
+            runs::schedule_runs
+                .select(runs::id)
+                .filter(QUEUED)
+                .order((runs::queued_at.asc(), runs::id.asc()))
+                .single_value(),
+            dispatch_outbox::table
+                .select(dispatch_outbox::next_attempt_at)
+                .filter(UNSENT)
+                .order((dispatch_outbox::next_attempt_at.asc(), dispatch_outbox::id.asc()))
+                .single_value(),
         ));
         Kept(glance).get_result(conn)
     })

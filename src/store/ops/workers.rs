@@ -9,7 +9,7 @@ use crate::domain::json;
 use crate::store::columns::JsonText;
 use crate::store::encoding::fit_optional;
 use crate::store::engine::{AnyConn, Query, on, query};
-use crate::store::fragments::Kept;
+use crate::store::fragments::{Both, Kept};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, workers};
@@ -68,6 +68,15 @@ impl Operation for Heartbeat {
             dsl::execution_targets.eq(JsonText(json::dumps(&targets_or_host(&self.targets)))),
             dsl::last_heartbeat_at.eq(self.at),
         );
+        let trouble = self.report.as_ref().and_then(|report| report.trouble.as_deref());
+        let trouble = fit_optional(conn, trouble)?;
+        let report = self.report.clone().map(|report| WorkerReport { trouble, ..report });
+        let Build { version, committed_at } = Build::current();
+        let build = (
+            leasehold_workers::version.eq(version),
+            leasehold_workers::committed_at.eq(committed_at),
+        );
+        let is_sqlite = matches!(conn, AnyConn::Sqlite(_));
         on!(conn, c => {
             let beat = diesel::insert_into(dsl::workers)
                 .values((dsl::worker_id.eq(&self.worker_id), seen.clone()))
@@ -75,24 +84,18 @@ impl Operation for Heartbeat {
                 .do_update()
                 .set(seen)
                 .returning(dsl::worker_id);
-            Kept(beat).get_result::<String>(c).map(drop)
-        })?;
-        let Some(report) = &self.report else { return Ok(()) };
-        let trouble = fit_optional(conn, report.trouble.as_deref())?;
-        let report = &WorkerReport { trouble, ..report.clone() };
-        let Build { version, committed_at } = Build::current();
-        let build = (
-            leasehold_workers::version.eq(version),
-            leasehold_workers::committed_at.eq(committed_at),
-        );
-        on!(conn, c => {
+            let Some(report) = &report else { return Kept(beat).get_result::<String>(c).map(drop) };
             let written = diesel::insert_into(leasehold_workers::table)
                 .values((leasehold_workers::worker_id.eq(&self.worker_id), report, build))
                 .on_conflict(leasehold_workers::worker_id)
                 .do_update()
                 .set(report)
                 .returning(leasehold_workers::worker_id);
-            Kept(written).get_result::<String>(c).map(drop)
+            if is_sqlite {
+                Kept(beat).get_result::<String>(c)?;
+                return Kept(written).get_result::<String>(c).map(drop);
+            }
+            Kept(Both(beat, written)).get_result::<String>(c).map(drop)
         })
     }
 }
