@@ -159,6 +159,7 @@ impl Services {
             locks: self.locks.clone(),
             wake: Some(Box::new(move || due.store_changed())),
             blocking_store: Default::default(),
+            listener: Default::default(),
         };
         Queue::of_worker(shared, self.writer.clone(), self.reader.abridged(false))
     }

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use super::pacer::Pacer;
 use super::{Queue, sleep};
 use crate::domain::event::EventId;
 use crate::error::Error;
@@ -56,7 +57,7 @@ impl Queue {
     /// # Ok::<_, Box<dyn std::error::Error>>(()) }).unwrap();
     /// ```
     pub fn follow(&self, after: Option<EventId>) -> EventReader {
-        EventReader { queue: self.clone(), after, read: VecDeque::new() }
+        EventReader { queue: self.clone(), after, read: VecDeque::new(), pacer: Pacer::new(self) }
     }
 
     /// Removes events that are older than `before`, in Unix seconds, and returns how many. The newest event stays.
@@ -81,6 +82,7 @@ pub struct EventReader {
     queue: Queue,
     after: Option<EventId>,
     read: VecDeque<Event>,
+    pacer: Pacer,
 }
 
 impl EventReader {
@@ -95,8 +97,11 @@ impl EventReader {
                 return Ok(event);
             }
             self.read = self.queue.events(self.after, PAGE).await?.into();
-            if self.read.is_empty() {
+            while self.read.is_empty() {
                 sleep(LOOK_EVERY).await;
+                if self.pacer.is_due().await {
+                    break;
+                }
             }
         }
     }

@@ -20,6 +20,7 @@ pub use options::{LogCursor, LogOptions, LogStart};
 use shared::SharedLog;
 use tail::LineSkipper;
 
+use super::pacer::Pacer;
 use super::{Queue, sleep};
 use crate::domain::run::Attempt;
 use crate::error::{Error, InvalidArgument};
@@ -75,6 +76,7 @@ impl Queue {
             last_note: None,
             shared: None,
             polled_at: None,
+            pacer: Pacer::new(self),
             _lends_slot: options.follows.then(|| WaitFile::create([id])).flatten(),
             task,
             options,
@@ -120,6 +122,7 @@ pub struct Logs {
     /// Present while the attempt is read from the store.
     shared: Option<SharedLog>,
     polled_at: Option<Instant>,
+    pacer: Pacer,
     _lends_slot: Option<WaitFile>,
 }
 
@@ -160,7 +163,7 @@ impl Logs {
             State::Reading(log) => Some(log),
             State::Locating => {
                 // Before the directory is looked up, so that all output of an ended attempt is found.
-                self.task = self.queue.task(&self.task.id).await?;
+                self.refresh_task().await?;
                 None
             }
             State::BetweenAttempts => return self.advance().await,
@@ -215,6 +218,13 @@ impl Logs {
         &self.task
     }
 
+    async fn refresh_task(&mut self) -> Result<(), Error> {
+        if !self.options.follows || self.pacer.is_due().await {
+            self.task = self.queue.task(&self.task.id).await?;
+        }
+        Ok(())
+    }
+
     fn location(&self) -> Location {
         Location {
             state_dir: self.options.state_dir.clone(),
@@ -241,7 +251,7 @@ impl Logs {
 
     async fn advance(&mut self) -> Result<Option<LogChunk>, Error> {
         self.state = State::BetweenAttempts;
-        self.task = self.queue.task(&self.task.id).await?;
+        self.refresh_task().await?;
         if self.task.lease_attempts > self.attempt {
             self.attempt += 1;
             (self.state, self.start) = (State::Locating, LogStart::Beginning);

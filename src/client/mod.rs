@@ -33,6 +33,7 @@ pub(crate) mod merge;
 mod new_task;
 mod notifications;
 mod overview;
+pub(crate) mod pacer;
 mod paths;
 mod pause;
 mod prune;
@@ -61,7 +62,7 @@ mod workers;
 mod worktrees;
 
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 pub use batch_overview::{BatchOverview, BatchState};
@@ -162,6 +163,8 @@ pub(crate) struct Shared {
     pub wake: Option<Box<dyn Fn() + Send + Sync>>,
     /// The connection of the deprecated blocking methods, once one was called.
     pub blocking_store: Mutex<Option<Store>>,
+    /// Exists while a reader has been waiting for some time.
+    pub listener: Mutex<Weak<pacer::Listener>>,
 }
 
 impl Queue {
@@ -220,6 +223,7 @@ impl Queue {
             locks,
             wake: None,
             blocking_store: Mutex::default(),
+            listener: Mutex::default(),
         };
         Ok(Queue::of_worker(shared, writer, reader))
     }

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::watch;
 
+use super::pacer::Pacer;
 use super::reconnect::Reconnecting;
 use super::selection::Selection;
 use super::{Queue, sleep};
@@ -379,6 +380,7 @@ struct Waiter<R> {
     store: Source,
     deadline: Option<Instant>,
     newest_event: Option<watch::Receiver<Option<EventId>>>,
+    pacer: Pacer,
     report: R,
     known: HashSet<String>,
     /// Each with the last attempt whose rejected account was reported.
@@ -403,6 +405,7 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
             },
             deadline: options.timeout.and_then(|timeout| Instant::now().checked_add(timeout)),
             newest_event: options.newest_event,
+            pacer: Pacer::new(queue),
             report,
             known: HashSet::new(),
             pending: VecDeque::new(),
@@ -508,7 +511,13 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
                 return;
             }
         }
-        sleep(left.min(POLL_INTERVAL)).await;
+        let round = self.pending.len().div_ceil(READS_PER_POLL);
+        loop {
+            sleep(self.time_left().min(POLL_INTERVAL)).await;
+            if self.time_left().is_zero() || self.pacer.is_due_in_round_of(round).await {
+                return;
+            }
+        }
     }
 
     async fn report_stalls(&mut self, batch: Option<&str>) -> Result<(), Error> {

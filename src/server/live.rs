@@ -11,6 +11,7 @@ use futures_util::stream;
 use leasehold::Queue;
 use leasehold::client::LogCursor;
 use leasehold::domain::event::EventId;
+use leasehold::internal::Pacer;
 use leasehold::store::Run;
 use serde::Serialize;
 use serde_json::json;
@@ -33,9 +34,12 @@ const PAGE: u32 = 256;
 
 /// Looks for new events while there are listeners.
 pub(crate) async fn watch(queue: Queue, newest: watch::Sender<Option<EventId>>) {
+    let mut pacer = None;
     loop {
         sleep(LOOK_EVERY).await;
-        if newest.receiver_count() > 0
+        if newest.receiver_count() == 0 {
+            pacer = None;
+        } else if pacer.get_or_insert_with(|| Pacer::new(&queue)).is_due().await
             && let Ok(found) = queue.newest_event().await
         {
             newest.send_if_modified(|known| std::mem::replace(known, found) != found);

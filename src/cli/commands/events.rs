@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use leasehold::domain::event::EventId;
+use leasehold::internal::Pacer;
 use leasehold::store::Event;
 
 use crate::cli::args::store::StoreOption;
@@ -12,7 +13,7 @@ use crate::cli::output::{out, text};
 use crate::cli::watch::Watch;
 use crate::view::harmless::harmless;
 
-/// How often the store is asked: as often as a worker asks.
+/// How often the store is asked at most.
 const LOOK_EVERY: Duration = Duration::from_millis(40);
 /// Events that are read at a time.
 const PAGE: u32 = 256;
@@ -70,16 +71,20 @@ impl Events {
             };
         }
         let mut left = self.limit;
-        let mut watch = Watch::new(queue);
-        while left != Some(0) {
+        let (mut pacer, mut watch) = (Pacer::new(&queue), Watch::new(queue));
+        'pages: while left != Some(0) {
             let page = left.map_or(PAGE, |left| left.min(PAGE));
             let events = watch.read(async |queue| queue.events(after, page).await).await?;
             let Some(last) = events.last() else {
-                if out::is_closed() {
-                    break;
+                loop {
+                    if out::is_closed() {
+                        return Ok(());
+                    }
+                    tokio::time::sleep(LOOK_EVERY).await;
+                    if pacer.is_due().await {
+                        continue 'pages;
+                    }
                 }
-                tokio::time::sleep(LOOK_EVERY).await;
-                continue;
             };
             after = Some(last.id);
             left =
