@@ -39,6 +39,7 @@ mod leaving;
 mod lending;
 mod limits;
 mod links;
+mod listening;
 mod logging;
 mod logins;
 mod looking;

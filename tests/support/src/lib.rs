@@ -10,6 +10,7 @@ pub mod machine;
 mod manual;
 pub mod places;
 pub mod polling;
+pub mod pooler;
 pub mod processes;
 pub mod proxy;
 pub mod random;

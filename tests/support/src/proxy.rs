@@ -96,7 +96,7 @@ impl Drop for Proxy {
 }
 
 /// Splits an address into the part before the host, the host with its port, and the rest.
-fn split(url: &str) -> (&str, &str, &str) {
+pub(crate) fn split(url: &str) -> (&str, &str, &str) {
     let host = url.find('@').unwrap_or_else(|| url.find("//").unwrap() + 1) + 1;
     let end = host + url[host..].find(['/', '?']).unwrap();
     (&url[..host], &url[host..end], &url[end..])
