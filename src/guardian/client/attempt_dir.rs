@@ -196,7 +196,7 @@ impl AttemptDir {
         });
         // The file may have passed to another attempt while it was read.
         let read =
-            read.or_else(|error| Err(file.metadata().err().filter(|_| was_read).unwrap_or(error)));
+            read.map_err(|error| file.metadata().err().filter(|_| was_read).unwrap_or(error));
         read.or_else(|error| match damage::is_damage(&error) {
             true => Self::recover(path).ok_or(error),
             false => Err(error),
