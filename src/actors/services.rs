@@ -160,6 +160,7 @@ impl Services {
             wake: Some(Box::new(move || due.store_changed())),
             blocking_store: Default::default(),
             listener: Default::default(),
+            second_writer: Default::default(),
         };
         Queue::of_worker(shared, self.writer.clone(), self.reader.abridged(false))
     }

@@ -62,7 +62,7 @@ mod workers;
 mod worktrees;
 
 use std::path::Path;
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 
 pub use batch_overview::{BatchOverview, BatchState};
@@ -165,6 +165,8 @@ pub(crate) struct Shared {
     pub blocking_store: Mutex<Option<Store>>,
     /// Exists while a reader has been waiting for some time.
     pub listener: Mutex<Weak<pacer::Listener>>,
+    /// The second connection of large submits, once there was one.
+    pub second_writer: OnceLock<Writer>,
 }
 
 impl Queue {
@@ -224,6 +226,7 @@ impl Queue {
             wake: None,
             blocking_store: Mutex::default(),
             listener: Mutex::default(),
+            second_writer: OnceLock::new(),
         };
         Ok(Queue::of_worker(shared, writer, reader))
     }

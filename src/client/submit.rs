@@ -16,8 +16,8 @@ use crate::domain::status::Status;
 use crate::domain::{limit, payload};
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
-    After, FindLinks, FindOwnLinks, Missing, Submit, SubmitTasks, Submitted, find_key, is_stored,
-    store_id,
+    After, FindLinks, FindOwnLinks, Missing, Submit, SubmitInTurn, SubmitTasks, Submitted, Turn,
+    find_key, is_stored, store_id,
 };
 use crate::store::{Evidence, HostConnection, Operation, StoreError, write_in};
 
@@ -31,6 +31,9 @@ const SHARED: usize = 1000;
 const SHARED_IN_WORKER: usize = 250;
 /// The size of the first of several transactions. The store is idle while its tasks are checked.
 const FIRST_SHARED: usize = 250;
+
+/// The tasks of one transaction, or why each is refused.
+type Checked = Vec<Result<Arc<Submit>, Error>>;
 
 /// What the tasks of one call share, so that it is looked up only once.
 struct Known {
@@ -78,16 +81,73 @@ impl Queue {
             known.ids = self.shared.ids.sorted_task_ids(tasks.len()).into_iter();
             first = FIRST_SHARED;
         }
+        let mut second =
+            if tasks.len() > 2 * size { self.kept_second_writer().await } else { None };
         let mut tasks = tasks.into_iter().map(NewTask::after_base);
-        let mut checked = self.check_each(tasks.by_ref().take(first), &names, &mut known).await;
-        while !checked.is_empty() {
+        let mut checked =
+            self.check_pair(&mut tasks, first, second.is_some(), &names, &mut known).await;
+        while !checked.0.is_empty() {
             // The next tasks are checked while these are stored.
-            let next = self.check_each(tasks.by_ref().take(size), &names, &mut known);
-            let (stored, next) = join(self.store_each(checked, &mut fault), next).await;
+            let next = self.check_pair(&mut tasks, size, second.is_some(), &names, &mut known);
+            let (stored, next) =
+                join(self.store_pair(checked, &mut second, &mut fault), next).await;
             answers.extend(stored);
             checked = next;
         }
         answers
+    }
+
+    /// A [second writer](Queue::second_writer) that later calls use too.
+    async fn kept_second_writer(&self) -> Option<Queue> {
+        let kept = &self.shared.second_writer;
+        if kept.get().is_none() {
+            let _ = kept.set(self.second_writer().await?.writer);
+        }
+        Some(Queue { writer: kept.get()?.clone(), ..self.clone() })
+    }
+
+    /// Stores tasks in two transactions, at the same time if there is a `second` connection. One that fails is given up.
+    async fn store_pair(
+        &self,
+        (earlier, later): (Checked, Checked),
+        second: &mut Option<Queue>,
+        fault: &mut Option<StoreError>,
+    ) -> Vec<Result<String, Error>> {
+        let tasks = SubmitTasks { submits: valid(&later), atomic: false };
+        let beside = second.take_if(|_| fault.is_none() && !tasks.new_tasks().is_empty());
+        let turn = Arc::new(Turn::default());
+        let store_earlier = async {
+            let answers = self.store_each(earlier, None, fault).await;
+            turn.decide(fault.is_none());
+            answers
+        };
+        let store_later = async {
+            let ids: Vec<&str> = later.iter().flatten().map(|submit| submit.id.as_str()).collect();
+            let operation = SubmitInTurn { tasks, turn: Arc::clone(&turn) };
+            let stored = beside.as_ref()?.insert(operation, &ids).await;
+            turn.was_taken().then(|| stored.map(|_| vec![Submitted::New; ids.len()]))
+        };
+        let (mut answers, stored) = join(store_earlier, store_later).await;
+        if let Some(Ok(_)) = stored {
+            *second = beside;
+        }
+        answers.extend(self.store_each(later, stored, fault).await);
+        answers
+    }
+
+    /// Checks the tasks of the next transaction, and with `is_paired` those of another one.
+    async fn check_pair(
+        &self,
+        tasks: &mut impl ExactSizeIterator<Item = NewTask>,
+        size: usize,
+        is_paired: bool,
+        names: &HashSet<String>,
+        known: &mut Known,
+    ) -> (Checked, Checked) {
+        let half = size.min(tasks.len().div_ceil(2));
+        let (earlier, later) = if is_paired { (half, half) } else { (size, 0) };
+        let earlier = self.check_each(tasks.by_ref().take(earlier), names, known).await;
+        (earlier, self.check_each(tasks.by_ref().take(later), names, known).await)
     }
 
     /// Checks tasks. `names` are those of tasks of the same call, for which no task can wait.
@@ -96,7 +156,7 @@ impl Queue {
         tasks: impl Iterator<Item = NewTask>,
         names: &HashSet<String>,
         known: &mut Known,
-    ) -> Vec<Result<Arc<Submit>, Error>> {
+    ) -> Checked {
         let (mut checked, has_sorted_ids) = (Vec::new(), known.ids.len() > 0);
         for task in tasks {
             let submit = match task.after.iter().find(|after| names.contains(&after.task_id)) {
@@ -119,16 +179,16 @@ impl Queue {
         checked.into_iter().map(|submit| submit.map(Arc::new)).collect()
     }
 
-    /// Stores tasks in one transaction. After a `fault` of the store nothing is tried any more.
+    /// Stores tasks in one transaction, unless that was `tried` already. After a `fault` of the store nothing is tried any more.
     async fn store_each(
         &self,
-        checked: Vec<Result<Arc<Submit>, Error>>,
+        checked: Checked,
+        tried: Option<Result<Vec<Submitted>, StoreError>>,
         fault: &mut Option<StoreError>,
     ) -> Vec<Result<String, Error>> {
-        let submits: Vec<_> = checked.iter().flatten().cloned().collect();
-        let stored = match fault.take() {
-            Some(error) => Err(error),
-            None => self.store(&submits, false).await,
+        let stored = match fault.take().map(Err).or(tried) {
+            Some(stored) => stored,
+            None => self.store(&valid(&checked), false).await,
         };
         let mut stored = stored.map(Vec::into_iter);
         let mut answers = Vec::with_capacity(checked.len());
@@ -367,6 +427,10 @@ impl Queue {
         }
         Ok(false)
     }
+}
+
+fn valid(checked: &Checked) -> Vec<Arc<Submit>> {
+    checked.iter().flatten().cloned().collect()
 }
 
 /// The names of those tasks for which another one of them waits.

@@ -9,6 +9,7 @@ use serde_json::json;
 use testkit::places::{Db, Engine, Place, engines};
 
 use crate::store::kit::count;
+use crate::store::opening_postgres::on_postgres;
 
 fn task(n: usize) -> NewTask {
     let mut app = TaskApplication::new("agent", "host");
@@ -40,8 +41,8 @@ fn answers_are_in_the_order_of_tasks_and_a_thousand_tasks_share_a_transaction() 
     for engine in engines() {
         let place = Place::with_store(engine);
         let (mut queue, writes) = queue(&place);
-        let mut tasks: Vec<NewTask> = (0..2500).map(task).collect();
-        for bad in [0, 999, 1500, 2499] {
+        let mut tasks: Vec<NewTask> = (0..2000).map(task).collect();
+        for bad in [0, 999, 1500, 1999] {
             tasks[bad].app.action_kind = "poem".into();
         }
         tasks[7].settings.timeout = Some(-1.0);
@@ -49,7 +50,7 @@ fn answers_are_in_the_order_of_tasks_and_a_thousand_tasks_share_a_transaction() 
         tasks[9].settings.when.not_before = Some(1e12);
         let answers = queue.submit_all(&tasks);
         // The first transaction has only 250.
-        assert_eq!(*writes.lock().unwrap(), ["submit tasks"; 4]);
+        assert_eq!(*writes.lock().unwrap(), ["submit tasks"; 3]);
         assert_eq!(answers.len(), tasks.len());
         for (n, answer) in answers.iter().enumerate() {
             match answer {
@@ -57,15 +58,15 @@ fn answers_are_in_the_order_of_tasks_and_a_thousand_tasks_share_a_transaction() 
                     assert_eq!(args_of(&mut queue, id), format!("{{\"n\": {n}}}"));
                 }
                 Ok(_) => {}
-                Err(error) => assert!([0, 7, 999, 1500, 2499].contains(&n), "{n}: {error}"),
+                Err(error) => assert!([0, 7, 999, 1500, 1999].contains(&n), "{n}: {error}"),
             }
         }
-        assert_eq!(answers.iter().filter(|answer| answer.is_ok()).count(), 2495);
+        assert_eq!(answers.iter().filter(|answer| answer.is_ok()).count(), 1995);
         assert_eq!(answers[7].as_ref().unwrap_err().code(), "timeout");
         let waits = queue.run(answers[9].as_ref().unwrap()).unwrap();
         assert_eq!(waits.status, "waiting_dependency");
         let mut raw = place.raw();
-        assert_eq!(count(&mut raw, "schedule_runs"), 2495);
+        assert_eq!(count(&mut raw, "schedule_runs"), 1995);
         assert_eq!(count(&mut raw, "leasehold_tasks WHERE stdin IS NOT NULL"), 1);
         assert!(queue.submit_all(&[]).is_empty());
     }
@@ -212,4 +213,46 @@ fn a_batch_on_a_locked_store_is_tried_once() {
     }
     raw.run("COMMIT");
     assert_eq!(queue.submit_all(&tasks).iter().filter(|answer| answer.is_ok()).count(), 1499);
+}
+
+/// Enough for two connections on PostgreSQL.
+const MANY: usize = 2600;
+
+/// Submits many tasks while PostgreSQL runs `fault` for the task with this number. `test` gets each id, or "", and the stored ids.
+fn submit_with_fault(number: usize, fault: &str, test: impl Fn(Vec<String>, Vec<String>)) {
+    on_postgres(|place| {
+        let (queue, mut raw) = (place.queue(), place.raw());
+        raw.run(&format!(
+            "CREATE FUNCTION fault() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN {fault}; RETURN NEW; END $$;
+             CREATE TRIGGER fault BEFORE INSERT ON schedule_runs
+             FOR EACH ROW WHEN (NEW.action_args::json->>'n' = '{number}') EXECUTE FUNCTION fault()"
+        ));
+        let answers = queue.submit_all(&(0..MANY).map(task).collect::<Vec<_>>());
+        let stored = raw.texts("SELECT id AS value FROM schedule_runs ORDER BY queued_at, id");
+        let ids = answers.into_iter().map(Result::unwrap_or_default).collect();
+        test(ids, stored.into_iter().flatten().collect());
+    });
+}
+
+#[test]
+fn a_fault_of_the_store_on_either_connection_leaves_no_gap() {
+    for (number, before) in [(499, 250), (1499, 500)] {
+        submit_with_fault(number, "RAISE EXCEPTION 'No space left on device'", |ids, stored| {
+            assert_eq!(stored, ids[..before]);
+            assert!(ids[before..].iter().all(String::is_empty));
+        });
+    }
+}
+
+#[test]
+fn each_task_is_stored_once_if_the_second_connection_misses_its_turn() {
+    submit_with_fault(0, "PERFORM pg_sleep(1.5)", |ids, stored| assert_eq!(stored, ids));
+}
+
+#[test]
+fn a_task_that_the_second_connection_cannot_store_does_not_affect_the_others() {
+    submit_with_fault(300, "RAISE EXCEPTION 'no'", |mut ids, stored| {
+        assert_eq!(ids.remove(300), "");
+        assert_eq!(stored, ids);
+    });
 }

@@ -186,8 +186,8 @@ pub(crate) use state_tokens::MarkTask;
 pub use steps::{StepRecord, StoreSteps, list_steps};
 pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
-pub(crate) use submits::insert_together;
 pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
+pub(crate) use submits::{SubmitInTurn, Turn, insert_together};
 pub(crate) use submitters::{newest_of, submitters_of};
 pub(crate) use task_pauses::{PauseTasks, task_pauses};
 pub(crate) use task_results::{

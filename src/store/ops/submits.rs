@@ -1,7 +1,9 @@
 //! Storing new tasks, and retries of ended tasks.
 
+mod in_turn;
 mod together;
 
+pub(crate) use in_turn::{SubmitInTurn, Turn};
 pub(super) use together::insert_retries;
 pub(crate) use together::insert_together;
 
