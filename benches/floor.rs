@@ -1,13 +1,13 @@
 //! The program beside the floor of the same machine: the same work by hand, with nothing around it.
 //!
 //! Both take turns, so that both meet the same machine. Printed are the medians, and the ratio of the program to the floor with
-//! its lowest and highest value. `cargo bench --bench floor -- submit run start` chooses parts. PostgreSQL takes part if
-//! `TEST_DATABASE_URL` names a server; the databases `leasehold_floor` and `leasehold_bench` are made anew there.
+//! its lowest and highest value. `cargo bench --bench floor -- submit start` chooses parts. PostgreSQL takes part if
+//! `TEST_DATABASE_URL` names a server; the databases `leasehold_floor` and `leasehold_bench` are made anew there. The floor of
+//! running tasks is in the benchmark `peers`.
 
 use std::error::Error;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -31,7 +31,7 @@ fn main() -> Measured<()> {
     let wanted: Vec<String> =
         std::env::args().skip(1).filter(|word| !word.starts_with('-')).collect();
     let wants = |part: &str| wanted.is_empty() || wanted.iter().any(|word| word == part);
-    let (many, few, rounds) = if measures { (50_000, 1000, 7) } else { (100, 10, 1) };
+    let (many, few, rounds) = if measures { (50_000, 200, 7) } else { (100, 10, 1) };
     let place = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR"))?;
     println!("{:36} {:>9} {:>9}  ratio", "", "floor", "leasehold");
     for server in [None, std::env::var("TEST_DATABASE_URL").ok()] {
@@ -43,13 +43,8 @@ fn main() -> Measured<()> {
             })?;
         }
         for who in ["direct", "guardians"] {
-            if wants("run") {
-                compare(&format!("{name}: run, {who}, per s"), rounds, || {
-                    Ok((run_by_hand(&engine, few)?, run(&engine, few, who)?))
-                })?;
-            }
             if wants("start") {
-                start(&engine, few.min(200), who)?;
+                start(&engine, few, who)?;
             }
         }
     }
@@ -219,55 +214,6 @@ fn fill(url: &str, count: usize) -> Measured<()> {
     let submitted = waiting.block_on(queue.submit_all(tasks));
     submitted.into_iter().collect::<Result<Vec<_>, _>>()?;
     Ok(())
-}
-
-/// Claims each task, runs it and stores its end, on one connection: two transactions for each process.
-fn run_by_hand(engine: &Engine, count: usize) -> Measured {
-    let mut conn = engine.bare()?;
-    let rows: Vec<String> = (0..count).map(|number| row(&id(number))).collect();
-    conn.run(&format!("{INSERT} {}", rows.join(", ")))?;
-    let (conn, next) = (Mutex::new(conn), AtomicUsize::new(0));
-    let began = Instant::now();
-    let work = || -> Result<(), String> {
-        loop {
-            let number = next.fetch_add(1, Ordering::Relaxed);
-            if number >= count {
-                return Ok(());
-            }
-            let id = id(number);
-            let change = |from: &str, to: &str| {
-                let sql = format!(
-                    "BEGIN;
-                     UPDATE schedule_runs SET status = '{to}', leased_by = 'w' WHERE id = '{id}' AND status = '{from}';
-                     INSERT INTO status_transitions (id, entity_type, entity_id, previous_status, status, reason_code, source, created_at)
-                     VALUES ('{id}-{to}', 'schedule_run', '{id}', '{from}', '{to}', 'r', 'system', 1);
-                     COMMIT"
-                );
-                conn.lock().map_err(|e| e.to_string())?.run(&sql).map_err(|e| e.to_string())
-            };
-            change("queued", "running")?;
-            Command::new("true").status().map_err(|error| error.to_string())?;
-            change("running", "completed")?;
-        }
-    };
-    thread::scope(|scope| {
-        let threads: Vec<_> = (0..AT_ONCE).map(|_| scope.spawn(work)).collect();
-        threads
-            .into_iter()
-            .try_for_each(|thread| thread.join().map_err(|_| "a panic".to_owned())?)
-    })?;
-    Ok(count as f64 / began.elapsed().as_secs_f64())
-}
-
-fn run(engine: &Engine, count: usize, who: &str) -> Measured {
-    let url = engine.store("bench")?;
-    fill(&url, count)?;
-    let began = Instant::now();
-    let status = worker(&url, who).arg("--until-empty").status()?;
-    if !status.success() {
-        return Err(format!("the worker left with {status}").into());
-    }
-    Ok(count as f64 / began.elapsed().as_secs_f64())
 }
 
 fn worker(url: &str, who: &str) -> Command {

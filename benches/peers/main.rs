@@ -10,6 +10,7 @@
 //! | `PEER` | `NAME=COMMAND`. The command gets a number of tasks, runs them 8 at once and prints `seconds=S` |
 //! | `GRAPHILE_WORKER` | a directory in which `npm install graphile-worker` was run |
 
+mod floor;
 mod growth;
 mod home;
 mod latency;

@@ -5,7 +5,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use crate::home::{Home, Killed, installed, silent_task, timed};
-use crate::{Contestant, Measured, Setup};
+use crate::{Contestant, Measured, Setup, floor};
 
 /// Runs `true`, 8 at once, from the submit to the last end.
 pub(crate) fn run(setup: &Setup) -> Measured<()> {
@@ -29,6 +29,13 @@ pub(crate) fn run(setup: &Setup) -> Measured<()> {
                 all.push((format!("{engine}, {supervision}{suffix}"), Box::new(measure)));
             }
         }
+    }
+    for (engine, server) in &setup.engines {
+        let measure = move || {
+            let home = Home::new(setup, &setup.programs[0].1, server.as_deref())?;
+            Ok(count as f64 / drain_by(&home, count, floor::work)?)
+        };
+        all.push((format!("{engine}, the floor"), Box::new(measure)));
     }
     if installed("tsp").is_some() {
         let queue = format!("for _ in $(seq {count}); do tsp true; done");
@@ -63,13 +70,17 @@ pub(crate) fn run(setup: &Setup) -> Measured<()> {
     Ok(())
 }
 
-/// Submits tasks and runs them. Returns the seconds for both.
 fn drain(home: &Home, supervision: &str, count: usize) -> Measured {
+    let worker = format!("worker --until-empty -j 8 --log error --supervision {supervision}");
+    drain_by(home, count, |home| home.time(&worker))
+}
+
+/// Submits tasks and runs them. Returns the seconds for both.
+fn drain_by(home: &Home, count: usize, work: impl Fn(&Home) -> Measured) -> Measured {
     home.write_tasks(count, silent_task)?;
     home.time("limit set creates-the-store 1")?;
     home.time("limit remove creates-the-store")?;
-    let worker = format!("worker --until-empty -j 8 --log error --supervision {supervision}");
-    let seconds = home.time("submit --from tasks")? + home.time(&worker)?;
+    let seconds = home.time("submit --from tasks")? + work(home)?;
     home.check("completed", count).map(|()| seconds)
 }
 
