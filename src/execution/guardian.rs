@@ -163,8 +163,15 @@ impl Launcher for GuardianLauncher {
                         .env
                         .push((extension::VARIABLE.into(), dir.extension_file().into()));
                 }
-                let inherited = spec.command.inherit.variables().collect();
-                let begun = Begun::with(&server, &dir, &spec, inherited, memory, true, idle);
+                let begin = |server: &ForkServer, idle| {
+                    let inherited = spec.command.inherit.variables().collect();
+                    Begun::with(server, &dir, &spec, inherited, memory.clone(), true, idle)
+                };
+                let begun = match begin(&server, idle) {
+                    // It was killed since the last start, which must not cost this task an attempt.
+                    Err(_) if server.is_gone() => forks.get().and_then(|new| begin(&new, None)),
+                    begun => begun,
+                };
                 // The guardian holds the locks now. A copy here would still hold them after the task if this worker is
                 // frozen.
                 spec.locks.clear();
@@ -224,7 +231,8 @@ fn start_failure(error: &StartError) -> LaunchFailure {
         StartError::DeadlinePassed => LaunchFailure::Stopped(EndedBy::LostLease),
         // Only this task cannot start here.
         StartError::Locked | StartError::Sealed => LaunchFailure::NotHere(error.to_string()),
-        other => no_resources("cannot start a guardian", other),
+        StartError::Task(_) => no_resources("cannot start a guardian", error),
+        _ => LaunchFailure::NoResources(with_cause(error)),
     }
 }
 
@@ -245,8 +253,12 @@ fn too_many(locks: usize) -> LaunchFailure {
 }
 
 fn no_resources(doing: &str, error: &dyn std::error::Error) -> LaunchFailure {
+    LaunchFailure::NoResources(format!("{doing}: {}", with_cause(error)))
+}
+
+fn with_cause(error: &dyn std::error::Error) -> String {
     let cause = error.source().map(|cause| format!(": {cause}")).unwrap_or_default();
-    LaunchFailure::NoResources(format!("{doing}: {error}{cause}"))
+    format!("{error}{cause}")
 }
 
 /// Passes orders to a guardian until the task has ended.

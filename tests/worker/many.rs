@@ -160,6 +160,29 @@ fn claims_and_completions_do_not_scan_a_table_without_statistics() {
     });
 }
 
+#[test]
+fn a_fork_server_that_was_killed_while_idle_costs_no_attempt() {
+    on_sqlite(|bench| {
+        let worker = bench.worker(&[]);
+        let server = until(|| {
+            let found = children(worker.pid()).into_iter().find(is_fork_server);
+            found.ok_or_else(|| "no fork server".to_owned())
+        });
+        // Once it has started a task, it is ready. The task is too long for its guardian to stay.
+        bench.submit_all(&[command("sleep", &["0.5"])]);
+        bench.until_all("completed");
+        kill_process(Pid::from_raw(server.cast_signed()).unwrap(), Signal::KILL).unwrap();
+        until(|| check(!is_alive(server), "the fork server is alive"));
+        let ids = bench.submit_all(&[command("true", &[])]);
+        bench.until_all("completed");
+        assert_eq!(bench.run(&ids[0]).lease_attempts, 1);
+    });
+}
+
+fn is_fork_server(pid: &u32) -> bool {
+    fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap_or_default().contains("__guardian")
+}
+
 /// The test kills the fork server up to three times while it starts guardians.
 #[test]
 fn guardians_survive_a_kill_of_their_fork_server() {
@@ -167,10 +190,6 @@ fn guardians_survive_a_kill_of_their_fork_server() {
         let tasks = vec![command("sh", &["-c", "sleep 0.05; exit 3"]); 200];
         let mut ids = bench.submit_all(&tasks);
         let worker = bench.worker(&["--concurrency", "8"]);
-        let is_fork_server = |pid: &u32| {
-            let words = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap_or_default();
-            words.contains("__guardian")
-        };
         let (mut killed, mut ended, mut since) = (0, 0, Instant::now());
         let mut next_kill = 0;
         while killed == 0 || ended < ids.len() {
