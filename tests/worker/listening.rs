@@ -166,3 +166,23 @@ fn readers_that_wait_stop_polling_and_hear_of_a_cancel() {
         );
     });
 }
+
+#[test]
+fn a_reader_prints_nothing_when_the_server_ends_its_listening_connection() {
+    on_postgres(|bench| {
+        let id = bench.submit(&needing("elsewhere", command("true", &[])));
+        let mut program = bench.program(["wait", &id]);
+        let (url, joint) =
+            (&bench.place.url, if bench.place.url.contains('?') { '&' } else { '?' });
+        program.env("LEASEHOLD_STORE", format!("{url}{joint}application_name={id}"));
+        let mut reader = Worker::start(program, bench.log_file());
+        let end = format!(
+            "SELECT pg_terminate_backend(pid, 60000)::text AS value FROM pg_stat_activity
+             WHERE application_name = '{id}' AND query LIKE '%{LISTEN}%'"
+        );
+        until(|| check(!bench.place.raw().texts(&end).is_empty(), "nobody is listening"));
+        bench.queue().cancel(&id, &Principal::operator("ada")).unwrap();
+        assert_eq!(reader.exit().code(), Some(3));
+        assert!(!reader.log().contains("FATAL"), "{}", reader.log());
+    });
+}

@@ -5,7 +5,7 @@
 //! send them: a pooler does pass a notification on to a client that is running a statement.
 #![expect(unsafe_code, reason = "libpq is a C library")]
 
-use std::ffi::{CStr, CString};
+use std::ffi::{CStr, CString, c_char, c_void};
 use std::hash::{BuildHasher, RandomState};
 use std::io;
 use std::os::fd::BorrowedFd;
@@ -87,6 +87,8 @@ impl Listener {
         // SAFETY: the text ends with a NUL. The connection is closed in `drop`, also after an error.
         let conn = unsafe { pq_sys::PQconnectdb(url.as_ptr()) };
         let listener = Listener(NonNull::new(conn).ok_or(io::ErrorKind::OutOfMemory)?);
+        // SAFETY: the function reads neither argument.
+        unsafe { pq_sys::PQsetNoticeProcessor(conn, Some(ignore_notice), std::ptr::null_mut()) };
         // SAFETY: the connection is open, or libpq knows that it is not.
         let is_open = unsafe { pq_sys::PQstatus(conn) } == ConnStatusType::CONNECTION_OK;
         if is_open { Ok(listener) } else { Err(io::ErrorKind::NotConnected.into()) }
@@ -134,6 +136,9 @@ impl Listener {
         Ok(channels)
     }
 }
+
+/// libpq would print the server's last words, although the watch goes on.
+extern "C" fn ignore_notice(_: *mut c_void, _: *const c_char) {}
 
 impl Drop for Listener {
     fn drop(&mut self) {
