@@ -35,7 +35,7 @@ fn an_interrupted_submit_says_where_to_continue_and_dies_of_the_signal() {
         let output = child.wait_with_output().unwrap();
         assert_eq!(
             String::from_utf8(output.stderr).unwrap(),
-            "leasehold: interrupted: 2 tasks were queued; submit what follows line 3 for the rest\n"
+            "leasehold: interrupted: 2 tasks were queued; submit the rest after line 3, as `tail -n +4` prints it\n"
         );
         assert_eq!((output.status.signal(), cli.task_count()), (Some(signal.as_raw()), 2));
     }

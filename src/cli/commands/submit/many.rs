@@ -58,8 +58,8 @@ pub(crate) struct FromOptions {
     /// reason, and the exit code is 1. In JSON Lines the other tasks are still queued, as they arrive. An array or
     /// pretty-printed objects are queued as with --atomic.
     ///
-    /// After an interruption, run the same command again. Tasks with an idempotency_key are not queued twice, and their
-    /// ids are printed again. Tasks without a key are queued twice.
+    /// After Ctrl-C, it says with which line to continue. If each task has an idempotency_key, you can also run the same
+    /// command again, which prints all ids. Tasks without a key would be queued twice.
     #[arg(long, alias = "file", value_name = "FILE|-")]
     pub(super) from: Option<String>,
     /// With --from: queue all tasks in one transaction, or none. At most 10000 tasks
@@ -217,7 +217,10 @@ impl Many<'_> {
             let store = async {
                 self.store(read).await?;
                 if let Some(line) = last {
-                    meter.advise(format!("submit what follows line {line} for the rest"));
+                    let next = line + 1;
+                    meter.advise(format!(
+                        "submit the rest after line {line}, as `tail -n +{next}` prints it"
+                    ));
                 }
                 Ok::<_, Failure>(self.report.stored - before)
             };
