@@ -464,6 +464,13 @@ class Recovery(Bench):
         self.touch("go")
         self.until(lambda: self.lines().count("skips") > 1 and self.lines().count("allows") > 1)
 
+    def test_a_follow_up_that_inherits_itself_repeats_as_in_lionagi_with_one_warning(self):
+        self.start()
+        self.trigger(self.schedule("chain", job("first", 0, 0), on_success=job("then", 0, 0)))
+        self.until(lambda: self.lines().count("then") == 10)
+        self.settled()
+        self.assertEqual(self.log().count("its follow-up inherits on_success"), 1)
+
     def test_a_studio_takes_over_from_one_that_stops_after_its_start(self):
         self.start()
         old = self.studio

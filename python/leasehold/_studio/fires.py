@@ -300,6 +300,13 @@ class Fires:
             return
         if await self._rows.db.get_schedule_run(run_id):
             return
+        if status == "completed" and not fire.depth and "on_success" not in action:
+            log.warning(
+                "Schedule %s: its follow-up inherits on_success, and so repeats for as long as it succeeds, "
+                'up to %d times. Add "on_success": null to the follow-up to run it once.',
+                fire.schedule["name"],
+                engine._MAX_CHAIN_DEPTH,
+            )
         renamed = {f"action_{name}": action[name] for name in SHORT_FIELDS if name in action}
         parent = {"chain_from": fire.run_id, "parent_exit_code": task.exit_code, "parent_status": status}
         options = {
