@@ -105,6 +105,14 @@ impl Fixture {
                 shell(r#"psql -qX1 -v ON_ERROR_STOP=1 -f dump.sql "$LEASEHOLD_STORE""#);
             }
         }
+        let site = format!("{}-site", engine.name());
+        if source.join(&site).exists() {
+            shell(&format!(
+                r#"git init -qb main site; cd site; git remote add origin "$(dirname "$PWD")/site.git"
+                git fast-import --quiet <"$0/{site}/commits"; git reset -q --hard
+                cp -r "$0/{site}/logs" .git; chmod -R u+w .git"#
+            ));
+        }
         let expected =
             serde_json::from_str::<Value>(&read("expected.json")).unwrap()[engine.name()].take();
         Fixture { place, expected }
@@ -134,6 +142,12 @@ impl Fixture {
     #[track_caller]
     pub fn run(&self, arguments: &[&str]) -> String {
         output_of(&mut self.command(arguments))
+    }
+
+    /// Runs a verb in the recorded repository.
+    #[track_caller]
+    pub fn run_in_site(&self, arguments: &[&str]) -> String {
+        output_of(self.command(arguments).current_dir(self.file("site")))
     }
 
     #[track_caller]

@@ -63,6 +63,12 @@ fn read_everything(store: &Fixture) -> Vec<Value> {
     for (task, patch) in expected["diffs"].as_object().into_iter().flatten() {
         assert_eq!(store.run(&["diff", task]), *patch);
     }
+    if let Some(patch) = expected.get("merged_diff") {
+        assert_eq!(store.run_in_site(&["diff", "--merged"]), *patch);
+        let report = store.run_in_site(&["report", "--since", "@0"]);
+        let ready = "git merge leasehold-merged/main\n✓ together  check passed";
+        assert!(report.contains(ready), "{report}");
+    }
     if store.place.engine == Engine::Sqlite {
         assert_eq!(store.run(&["log", store.id("completed")]), "hello");
     }
@@ -184,6 +190,12 @@ fn a_new_worker_finishes_the_stored_tasks() {
                 queue.run(store.id(role)).unwrap().status,
                 store.expected["tasks"][role]["status"]
             );
+        }
+        if store.expected["tasks"].get("bundled").is_some() {
+            store.run_in_site(&["wait", store.id("bundled")]);
+            let mut git = store.place.command("git");
+            let shown = output_of(git.args(["-C", "site", "show", "leasehold/page:page"]));
+            assert_eq!(shown, "unpushed");
         }
         store.run(&["verify"]);
     });
