@@ -9,6 +9,7 @@ use super::export::unique;
 use super::{List, results};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::spreadsheet::Spreadsheet;
+use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
 use crate::view::comparison::{averaged, columns_of, parameter_names};
 
@@ -33,8 +34,10 @@ pub(super) async fn print(
     comparison: &Comparison,
     list: &List,
 ) -> Result<(), Failure> {
+    let tracker = Tracker::of_work(results::READING);
     let Configurations { configurations: all, total, unsearched, .. } =
         averaged(queue, comparison, &list.over, list.limit() as usize).await?;
+    drop(tracker);
     let names: Vec<&String> = all.iter().take(1).flat_map(|it| it.results.keys()).collect();
     if !all.is_empty() {
         results::explain(comparison, &names, all.iter().map(|it| it.inferred).sum(), unsearched);

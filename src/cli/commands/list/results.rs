@@ -14,9 +14,12 @@ use super::{List, Row, parameter};
 use crate::cli::args::selection;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text;
+use crate::cli::output::tracker::Tracker;
 use crate::view::comparison::{INFERRED, durations, note_on};
 use crate::view::results::rounded;
 use crate::view::tasks::attention_of;
+
+pub(super) const READING: &str = "reading results";
 
 /// Each argument is a batch, a pattern for batches, or else selects tasks.
 pub(super) async fn comparison(queue: &Queue, list: &List) -> Result<Comparison, Failure> {
@@ -68,7 +71,9 @@ pub(super) async fn read(
     comparison: &Comparison,
     list: &List,
 ) -> Result<BatchResults, Failure> {
+    let tracker = Tracker::of_work(READING);
     let found = comparison.ranked(queue, 0, list.limit() as usize).await?;
+    drop(tracker);
     let names: Vec<&String> = found.columns.iter().map(|column| &column.name).collect();
     explain(comparison, &names, found.inferred, found.unsearched);
     if found.unranked > 0 && !names.is_empty() {
