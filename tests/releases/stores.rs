@@ -75,7 +75,9 @@ fn read_everything(store: &Fixture) -> Vec<Value> {
     all.extend([&events[..], &steps, &["notifications"], &["verify"]].map(|verb| store.json(verb)));
     all.extend(["env", "failed_thrice"].map(|role| json!(store.run(&["show", store.id(role)]))));
     let report = store.json(&["report", "--since", "@0"]);
-    let completed = tasks.values().filter(|task| task["status"] == "completed").count();
+    // A merge is part of the work that it merges.
+    let work = tasks.iter().filter(|(role, _)| *role != "finished_merge");
+    let completed = work.filter(|(_, task)| task["status"] == "completed").count();
     assert_eq!(report["counts"]["done"], completed, "{report}");
     all.extend(["counts", "cost", "attention", "done"].map(|field| report[field].clone()));
     for verb in [

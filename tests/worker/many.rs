@@ -169,7 +169,7 @@ fn a_fork_server_that_was_killed_while_idle_costs_no_attempt() {
             found.ok_or_else(|| "no fork server".to_owned())
         });
         // Once it has started a task, it is ready. The task is too long for its guardian to stay.
-        bench.submit_all(&[command("sleep", &["0.5"])]);
+        bench.submit_all(&[command("sh", &["-c", "sleep 0.5"])]);
         bench.until_all("completed");
         kill_process(Pid::from_raw(server.cast_signed()).unwrap(), Signal::KILL).unwrap();
         until(|| check(!is_alive(server), "the fork server is alive"));
