@@ -420,8 +420,8 @@ impl State {
         self.later(pause, async move { due.wake() })
     }
 
-    /// Waits for `woken`, and returns whether it came before the end of `pause`. The wait also ends after the time of a tick. Without
-    /// a pause, it goes on while the ticks find the store empty, since they have then done the caller's check.
+    /// Waits for `woken`, and returns false on a timeout. The timeout is `pause` or one tick, whichever is shorter. Without a
+    /// `pause`, it keeps waiting while the ticks find the store empty, because the caller would find nothing either.
     pub async fn until_woken(&self, woken: &Notify, pause: Option<Duration>) -> bool {
         let config = &self.services.config;
         let time = pause.map_or(config.tick, |pause| pause.min(config.tick));

@@ -83,10 +83,11 @@ impl Meter {
         Err(Error::RollbackTransaction)
     }
 
-    /// Runs a write for so many `tasks`, of which it has changed `stored`. After a stop it never begins, and never returns.
+    /// Runs a write and advances the progress by `tasks`. `stored` reads from its result how many tasks were changed.
+    /// After a stop, the write is not started and the future never completes.
     ///
     /// # Errors
-    /// That of the write.
+    /// Returns the error of the write.
     pub async fn count<T, E>(
         &self,
         tasks: usize,
@@ -101,7 +102,7 @@ impl Meter {
         result
     }
 
-    /// The check is made under the lock. Whoever sees no open write after a stop then knows that none follows.
+    /// Checks for a stop under the lock, so that no write can start after the tracker has seen a stop and no open writes.
     fn begin_write(&self) -> bool {
         self.with(|reading| {
             let may_begin = !self.is_stopped();

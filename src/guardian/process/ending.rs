@@ -233,7 +233,7 @@ impl Watch {
 
     /// Writes the exit record and tells the worker. Returns once no process is left, even if that takes forever.
     ///
-    /// Releases the attempt's `lock`. Returns what is kept if this guardian stays for another attempt.
+    /// Releases the attempt's `lock`. If this guardian stays for another attempt, returns the resources to reuse.
     pub(crate) fn finish(mut self, lock: OwnedFd) -> Option<Kept> {
         if self.outputs.iter().any(|output| output.tail.total() > 0) {
             // Readers expect either all of these files or none.

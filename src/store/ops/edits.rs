@@ -117,7 +117,7 @@ impl Difference {
 }
 
 impl Edit {
-    /// Shares what it can with the `previous` edit.
+    /// Packs this edit. To save memory, it reuses the values that it has in common with the `previous` one.
     pub(crate) fn packed(self, previous: Option<&PackedEdit>) -> PackedEdit {
         let Edit { task_id, args, needs, settings, stdin, priority } = self;
         let text = settings.sealed_text(&task_id);

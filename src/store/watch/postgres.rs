@@ -20,11 +20,11 @@ use super::{ANNOUNCE_EVERY, Change, ended};
 use crate::process::stretch::stretched;
 use crate::store::url::libpq::{READ_WRITE, default_target, with_defaults};
 
-/// The channel that a trigger of the store notifies when there are new tasks, whoever has inserted them.
+/// A trigger notifies this channel of new tasks, including those that lionagi inserts.
 const TASKS: &str = "leasehold";
 /// The channel of [`ANNOUNCE`](crate::store::engine::ANNOUNCE).
 const CHANGES: &str = "leasehold_changes";
-/// With its ticks, heartbeats and cleaning, an idle worker then stays below one statement in five seconds.
+/// Keeps an idle worker below one statement in five seconds, including its ticks, heartbeats and cleaning.
 const PROBE_EVERY: Duration = Duration::from_secs(20);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -41,7 +41,7 @@ pub(super) fn watch(
     let mut listener = Listener::connect(url)?;
     let own = format!("leasehold_probe_{:x}", RandomState::new().hash_one(std::process::id()));
     listener.run(&format!("LISTEN {own}"))?;
-    // When the next probe is due, or when the one that is under way counts as lost.
+    // `probe_at` is the time of the next probe. While `is_probing`, it is the deadline of the current one.
     let (mut probe_at, mut is_probing) = (Instant::now(), false);
     let (mut announce_at, mut has_changes) = (Instant::now(), false);
     loop {
@@ -50,7 +50,7 @@ pub(super) fn watch(
         if has(&own) {
             (probe_at, is_probing) = (now + PROBE_EVERY, false);
             if !is_reliable.load(Ordering::Acquire) {
-                // Only now, since a pooler's connections would go on listening, and pass each notification to other clients.
+                // Subscribe only after a probe has arrived. Behind a pooler, other clients would get these notifications.
                 listener.run(&format!("LISTEN {TASKS}; LISTEN {CHANGES}"))?;
                 debug!("notifications arrive, so the store is not polled");
                 is_reliable.store(true, Ordering::Release);
@@ -137,7 +137,7 @@ impl Listener {
     }
 }
 
-/// libpq would print the server's last words, although the watch goes on.
+/// By default libpq prints the server's FATAL message to stderr at a disconnect, although we recover from it.
 extern "C" fn ignore_notice(_: *mut c_void, _: *const c_char) {}
 
 impl Drop for Listener {
