@@ -17,6 +17,7 @@ use crate::cli::args::store::StoreOption;
 use crate::cli::args::{environment, selection};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::say_why_it_waits;
+use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
 use crate::view::harmless::harmless;
 use crate::view::merges::{Decision, Merges};
@@ -96,7 +97,9 @@ impl Merge {
             self.check.as_ref().map(|text| check_command(text, &self.shell)).transpose()?;
         let setup = self.setup.clone().map(|line| self.shell.command_line(&[line]));
         options.setup = setup.transpose()?.map(Words::Many);
+        let tracker = Tracker::of_work("queuing merges");
         let report = queue.merge(&Selection::of(&self.tasks), &options).await;
+        drop(tracker);
         let report = selection::explained(&queue, report).await?;
         self.options.conclude(&queue, &report, Decision::Merge).await
     }
@@ -106,10 +109,12 @@ impl Discard {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let (queue, options) = self.options.open(store)?;
         let tasks = self.submitter.narrow(Selection::of(&self.tasks), &queue);
+        let tracker = Tracker::of_work("discarding");
         let report = match self.merged {
             true => queue.discard_merged().await,
             false => queue.discard(&tasks, &options).await,
         };
+        drop(tracker);
         let report = selection::explained(&queue, report).await?;
         self.options.conclude(&queue, &report, Decision::Discard).await
     }

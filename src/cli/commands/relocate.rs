@@ -11,6 +11,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::directory_text;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::output::tracker::Tracker;
 use crate::cli::place::Place;
 use crate::view::harmless::harmless;
 
@@ -57,7 +58,9 @@ impl Relocate {
             }
             relocation.moved.push((directory_text(&old)?, directory_text(&new)?));
         }
+        let tracker = Tracker::of_work("relocating");
         let done = relocation.run(&url)?;
+        drop(tracker);
         match changes(&done, self.dry_run) {
             none if none.is_empty() && done.problems.is_empty() => {
                 out::print("nothing needs repair\n")?
