@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::WorktreeError;
-use super::git::Git;
+use super::git::{Git, fields};
 use super::tree::Record;
 use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
@@ -74,6 +74,12 @@ pub fn has_uncommitted(directory: &Path, except: &[PathBuf]) -> bool {
     let words =
         status.map(str::to_owned).chain(except.map(|path| format!(":(exclude,literal){path}")));
     Git::at(directory).timeout(TIMEOUT).beginning(words, 0).is_ok_and(|lines| !lines.is_empty())
+}
+
+/// The files in a directory that git tracks, relative to it. Only a warning depends on them.
+pub(crate) fn tracked_files(directory: &Path) -> Vec<PathBuf> {
+    let listed = Git::at(directory).timeout(TIMEOUT).run(["ls-files", "-z"]).unwrap_or_default();
+    fields(&listed).map(PathBuf::from).collect()
 }
 
 /// The root of the user's checkout that a directory belongs to, and the directory relative to it.

@@ -206,6 +206,29 @@ fn a_printed_result_is_inferred_or_searched_for() {
 }
 
 #[test]
+fn an_append_names_the_code_that_was_edited_after_earlier_rows_had_run() {
+    on_engines(|bench| {
+        let append = |seed: u32| {
+            let add = format!("lh add --name s --append --each seed=1..{seed}");
+            done(bench, &format!("{add} -- sh ./t.sh {{seed}} --config=a.yaml --out o.csv 2>&1"))
+        };
+        write_script(bench);
+        done(bench, "touch model.py notes.md a.yaml b.yaml; git init -q; git add *.py *.md b.yaml");
+        append(1);
+        done(bench, "touch t.sh");
+        assert!(!append(2).contains("changed"), "no row has run");
+        drain(bench);
+        // The clock of file times lags by a tick.
+        done(bench, "sleep 0.05; touch notes.md b.yaml o.csv untracked.py");
+        assert!(!append(3).contains("changed"), "the command uses none of these");
+        done(bench, "sleep 0.05; touch t.sh model.py a.yaml");
+        let said = append(4);
+        assert!(said.contains("a.yaml, model.py, t.sh changed after earlier rows"), "{said}");
+        assert!(!append(5).contains("changed"), "an edit is named once");
+    });
+}
+
+#[test]
 fn batches_in_other_directories_or_with_other_variables_are_not_averaged_together() {
     on_sqlite(|bench| {
         let add = |seed, options| {

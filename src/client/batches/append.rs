@@ -49,6 +49,8 @@ pub struct Appended {
     is_of_agents: bool,
     /// The variables in which the new rows differ from the earlier ones.
     other_variables: Vec<String>,
+    /// The files that have changed since earlier rows ran.
+    edited_code: Vec<String>,
     moved: Option<Moved>,
 }
 
@@ -134,12 +136,16 @@ impl Appended {
         let variables = listed(&self.other_variables).map(|names| format!(
             "the new rows have another --env {names} than the earlier ones, but are compared with them; for another experiment, use another name"
         ));
+        let code = listed(&self.edited_code).map(|names| format!(
+            "{names} changed after earlier rows had run, but the new rows are compared with them; for another experiment, use another name"
+        ));
         let others = [
             (self.repeated > 0).then_some(repeated),
             edited,
             alike,
             ticked,
             variables,
+            code,
             self.moved.as_ref().map(Moved::warning),
         ];
         named.chain(others.into_iter().flatten()).collect()
@@ -348,6 +354,7 @@ impl Queue {
             (total > offset).then(|| batch.continuing(earlier, offset, &places)).transpose()?;
         if let Some((earlier, missing)) = earlier.zip(missing.as_mut()) {
             appended.other_variables = self.follow_last_row(earlier, offset, missing).await?;
+            appended.edited_code = self.edited_code(&earlier.id, offset, missing).await?;
         }
         Ok(Choice {
             appended,

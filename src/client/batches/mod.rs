@@ -5,6 +5,7 @@ mod changed;
 mod comparison;
 mod configurations;
 mod dry_run;
+mod edited_code;
 mod moved;
 mod new_batch;
 mod output_files;
