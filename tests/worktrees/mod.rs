@@ -12,6 +12,7 @@ mod history;
 mod honesty;
 mod inbox;
 mod init;
+mod interrupting;
 mod isolation;
 mod keeping;
 mod losses;

@@ -97,8 +97,8 @@ impl Merge {
             self.check.as_ref().map(|text| check_command(text, &self.shell)).transpose()?;
         let setup = self.setup.clone().map(|line| self.shell.command_line(&[line]));
         options.setup = setup.transpose()?.map(Words::Many);
-        let tracker = Tracker::of_work("queuing merges");
-        let report = queue.merge(&Selection::of(&self.tasks), &options).await;
+        let tracker = Tracker::of_change("queuing", "queued for merging");
+        let report = tracker.on(&queue).merge(&Selection::of(&self.tasks), &options).await;
         drop(tracker);
         let report = selection::explained(&queue, report).await?;
         self.options.conclude(&queue, &report, Decision::Merge).await
@@ -109,10 +109,10 @@ impl Discard {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         let (queue, options) = self.options.open(store)?;
         let tasks = self.submitter.narrow(Selection::of(&self.tasks), &queue);
-        let tracker = Tracker::of_work("discarding");
+        let tracker = Tracker::of_change("discarding", "discarded");
         let report = match self.merged {
-            true => queue.discard_merged().await,
-            false => queue.discard(&tasks, &options).await,
+            true => tracker.on(&queue).discard_merged().await,
+            false => tracker.on(&queue).discard(&tasks, &options).await,
         };
         drop(tracker);
         let report = selection::explained(&queue, report).await?;

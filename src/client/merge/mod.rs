@@ -18,6 +18,7 @@ use crate::domain::spec::Words;
 use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
+use crate::store::meter::Stage;
 use crate::store::ops::{Discard, StoredResult, SubmitMerge, stored_results};
 use crate::worktree::{Repository, WorktreeError};
 
@@ -193,68 +194,81 @@ impl Queue {
     pub async fn apply_plan(&self, plan: MergePlan) -> Result<MergeReport, Error> {
         let MergePlan { steps, caller, mut report } = plan;
         let is_alone = steps.len() == 1;
+        self.meter.reach(Stage::Storing, 0, steps.len());
         for (task, step) in steps {
-            match step {
-                Step::Queued(id, branch) => report.queued.push(QueuedMerge { task, id, branch }),
-                Step::Queue { request, task: source, failed } => {
-                    let is_confined = source.settings.is_confined();
-                    let (mut merge, mut renewed) =
-                        (source.into_merge(&request), Renewed::default());
-                    merge.settings.submitter = self.identity().map(str::to_owned);
-                    // The checks of other tasks run too. A client may cause that only if it could already run one.
-                    merge.settings.permitted = match caller {
-                        Some(_) => self.url().check_private().is_ok(),
-                        None => merge.settings.permitted && !is_confined,
-                    };
-                    self.renew(&mut merge.settings, caller.as_ref(), &mut renewed)?;
-                    let submit = self.checked_step(merge)?;
-                    let id = submit.id.clone();
-                    let stored = self.insert(SubmitMerge { submit, failed }, &[&id]).await;
-                    let mut queued =
-                        self.queued(stored.map(|_| id).map_err(Into::into), renewed).await?;
-                    queued.warnings.retain(|warning| !report.warnings.contains(warning));
-                    report.warnings.extend(queued.warnings);
-                    report.queued.push(QueuedMerge {
-                        task,
-                        id: queued.id,
-                        branch: request.merged_branch(),
-                    });
-                }
-                Step::Discard { task_ids, branch } => {
-                    let at = self.shared.clock.now();
-                    let other_repository = branch
-                        .as_ref()
-                        .map(|(path, _)| path.clone())
-                        .filter(|path| self.checkouts().excludes(&Home::Root(path.clone())));
-                    let deleted = match branch {
-                        Some((path, work)) => {
-                            in_repository(&path, move |it| it.discard(&work, at)).await
+            let applied = self.apply_step(task, step, caller.as_ref(), is_alone, &mut report);
+            self.meter.count(1, applied, |is_done| usize::from(*is_done)).await?;
+        }
+        Ok(report)
+    }
+
+    /// Returns whether the step has changed something.
+    async fn apply_step(
+        &self,
+        task: TaskRef,
+        step: Step,
+        caller: Option<&Variables>,
+        is_alone: bool,
+        report: &mut MergeReport,
+    ) -> Result<bool, Error> {
+        match step {
+            Step::Queued(id, branch) => {
+                report.queued.push(QueuedMerge { task, id, branch });
+                return Ok(false);
+            }
+            Step::Queue { request, task: source, failed } => {
+                let is_confined = source.settings.is_confined();
+                let (mut merge, mut renewed) = (source.into_merge(&request), Renewed::default());
+                merge.settings.submitter = self.identity().map(str::to_owned);
+                // The checks of other tasks run too. A client may cause that only if it could already run one.
+                merge.settings.permitted = match caller {
+                    Some(_) => self.url().check_private().is_ok(),
+                    None => merge.settings.permitted && !is_confined,
+                };
+                self.renew(&mut merge.settings, caller, &mut renewed)?;
+                let submit = self.checked_step(merge)?;
+                let id = submit.id.clone();
+                let stored = self.insert(SubmitMerge { submit, failed }, &[&id]).await;
+                let mut queued =
+                    self.queued(stored.map(|_| id).map_err(Into::into), renewed).await?;
+                queued.warnings.retain(|warning| !report.warnings.contains(warning));
+                report.warnings.extend(queued.warnings);
+                report.queued.push(QueuedMerge {
+                    task,
+                    id: queued.id,
+                    branch: request.merged_branch(),
+                });
+            }
+            Step::Discard { task_ids, branch } => {
+                let at = self.shared.clock.now();
+                let other_repository = branch
+                    .as_ref()
+                    .map(|(path, _)| path.clone())
+                    .filter(|path| self.checkouts().excludes(&Home::Root(path.clone())));
+                let deleted = match branch {
+                    Some((path, work)) => {
+                        in_repository(&path, move |it| it.discard(&work, at)).await
+                    }
+                    None => Ok((None, None)),
+                };
+                match deleted {
+                    Ok((branch, commit)) => {
+                        self.write(Discard { task_ids, at }).await?;
+                        report.discarded.push(Discarded { task, branch, commit, other_repository });
+                    }
+                    Err(error) => {
+                        let error =
+                            refusal("discarded", &task, &error.to_string(), "then discard it");
+                        if is_alone {
+                            return Err(error);
                         }
-                        None => Ok((None, None)),
-                    };
-                    match deleted {
-                        Ok((branch, commit)) => {
-                            self.write(Discard { task_ids, at }).await?;
-                            report.discarded.push(Discarded {
-                                task,
-                                branch,
-                                commit,
-                                other_repository,
-                            });
-                        }
-                        Err(error) => {
-                            let error =
-                                refusal("discarded", &task, &error.to_string(), "then discard it");
-                            if is_alone {
-                                return Err(error);
-                            }
-                            report.skipped.push(LeftOut::new(task, error.into()));
-                        }
+                        report.skipped.push(LeftOut::new(task, error.into()));
+                        return Ok(false);
                     }
                 }
             }
         }
-        Ok(report)
+        Ok(true)
     }
 }
 

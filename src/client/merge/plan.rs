@@ -17,6 +17,7 @@ use crate::domain::status::Status;
 use crate::error::Error;
 use crate::report::phrases::attention_of;
 use crate::store::Run;
+use crate::store::meter::Stage;
 use crate::store::ops::has_open_reply;
 
 impl Queue {
@@ -28,7 +29,8 @@ impl Queue {
     ) -> Result<MergePlan, Error> {
         let mut selected = self.candidates(&selection.with_rows().without_retried()).await?;
         selected.retain(|one| one.is_admitted);
-        let mut ids = Vec::new();
+        let (mut ids, total) = (Vec::new(), selected.len());
+        self.meter.reach(Stage::Checking, 0, total);
         for task in selected.iter().filter_map(|one| one.task.row.as_deref()) {
             ids.push(self.source_of(task).await?);
         }
@@ -46,7 +48,8 @@ impl Queue {
         let mut plan = MergePlan { caller: options.caller.clone(), ..MergePlan::default() };
         plan.report.warnings = self.name_warnings(selection).await?;
         let mut seen = HashSet::new();
-        for (mut one, entry) in selected {
+        for (passed, (mut one, entry)) in selected.into_iter().enumerate() {
+            self.meter.reach(Stage::Checking, passed, total);
             if let Some(reason) = one.passed_over.take() {
                 plan.report.skipped.push(LeftOut::new(one.task.label(), *reason));
                 continue;
