@@ -114,6 +114,6 @@ fn report_by_reason(label: &str, tasks: &[LeftOut]) {
     }
     let more: usize = groups.map(|(_, tasks)| tasks.len()).sum();
     if more > 0 {
-        failure::say(&format!("{label} {more} more, for other reasons"));
+        failure::say(&format!("{label} {more} more"));
     }
 }
