@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
+use rustix::process::Signal;
 use testkit::bench::{Bench, on_sqlite};
 use testkit::machine;
 use testkit::polling::{check, until};
@@ -205,6 +206,23 @@ fn the_death_of_an_idle_guardian_costs_no_attempt() {
             assert!(machine::is_alive(idle), "no guardian has stayed");
             kill_and_wait(idle);
             assert_eq!(run(), 1);
+        });
+    });
+}
+
+#[test]
+fn a_signal_to_an_idle_guardian_does_not_stop_its_next_task() {
+    unhurried(|| {
+        on_sqlite(|bench| {
+            let _worker = bench.worker(&["-j", "1"]);
+            let run =
+                || bench.until_status(&submit(bench, &[], "true"), "completed").lease_attempts;
+            run();
+            let [idle] = last_guardians(bench);
+            assert!(machine::is_alive(idle), "no guardian has stayed");
+            machine::signal(idle, Signal::TERM);
+            assert_eq!(run(), 1);
+            assert!(last_guardians(bench) == [idle, idle], "no guardian was reused");
         });
     });
 }

@@ -40,8 +40,11 @@ fn serve(socket: &UnixStream) -> Result<(), Failed> {
     setsid().map_err(at(StartStep::SESSION))?;
     os::adopt_orphans().map_err(at(StartStep::SESSION))?;
     let mut kept = supervise(order, socket, None)?;
-    while kept.is_some() {
-        kept = supervise(opening::receive(socket, true)?, socket, kept)?;
+    while let Some(idle) = kept {
+        let order = opening::receive(socket, true)?;
+        // A signal that came before the task has not cut it short.
+        while os::next_sender(&idle.shutdown_signals).is_some() {}
+        kept = supervise(order, socket, Some(idle))?;
     }
     Ok(())
 }
