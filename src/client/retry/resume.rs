@@ -25,8 +25,8 @@ pub(super) struct Checkpoints {
 
 impl Checkpoints {
     /// `None` without a state directory.
-    fn has_directory(&self, task_id: &str) -> Option<bool> {
-        self.place.as_ref().map(|(state, store)| TaskDir::exists_in(state, store, task_id))
+    fn has_files(&self, task_id: &str) -> Option<bool> {
+        self.place.as_ref().map(|(state, store)| TaskDir::has_files_in(state, store, task_id))
     }
 
     pub fn add_to(&self, report: &mut RetryReport) {
@@ -67,7 +67,7 @@ impl Queue {
                 // Any retry of an instruction continues its session.
                 && settings.is_none_or(|it| it.options().li_branch.is_none())
                 && task.state() != Some(Status::Completed)
-                && (has_command || checkpoints.has_directory(id) == Some(true))
+                && (has_command || checkpoints.has_files(id) == Some(true))
             {
                 checkpoints.unused.insert(task.id.clone());
             }
@@ -89,7 +89,7 @@ impl Queue {
         if let Some(Resumed { task_id, host }) = &earlier
             && host.is_none()
             && !has_command
-            && checkpoints.has_directory(task_id) == Some(false)
+            && checkpoints.has_files(task_id) == Some(false)
         {
             checkpoints.missing.insert(task.id.clone());
         }

@@ -39,6 +39,8 @@ const EXCUSED: &str = ".leasehold-excused";
 const CHILDREN: &str = ".leasehold-children";
 /// The directory with a file for each wait of the task.
 pub(super) const WAITS: &str = ".leasehold-waits";
+/// The files that are of no use after the task has ended.
+const NOTES: [&str; 5] = [WISH, SESSION, LEFTOVERS, FINDINGS, UNCHECKED];
 
 /// The directory of a task, `<state directory>/tasks/<store id>/<task id>/`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -71,9 +73,11 @@ impl TaskDir {
         Some(TaskDir(below(slot)?.join(name_of(task_id))))
     }
 
-    /// Whether a task has left a directory in a state directory.
-    pub(crate) fn exists_in(state_dir: &Path, store_id: &str, task_id: &str) -> bool {
-        state_dir.join(TASKS).join(store_id).join(name_of(task_id)).is_dir()
+    /// Whether a task has left files in a state directory. If it ended while no worker ran, even an empty directory is kept.
+    pub(crate) fn has_files_in(state_dir: &Path, store_id: &str, task_id: &str) -> bool {
+        let entries = fs::read_dir(state_dir.join(TASKS).join(store_id).join(name_of(task_id)));
+        let mut names = entries.into_iter().flatten().flatten().map(|entry| entry.file_name());
+        names.any(|name| name != WAITS && !NOTES.iter().any(|note| name == *note))
     }
 
     /// Makes this a link to the directory of an earlier task. Checkpoints may contain that path.
@@ -211,7 +215,7 @@ impl TaskDir {
         if fs::remove_dir(&self.0).is_ok() {
             return;
         }
-        for name in [WISH, SESSION, LEFTOVERS, FINDINGS, UNCHECKED] {
+        for name in NOTES {
             let _ = fs::remove_file(self.0.join(name));
         }
         let _ = fs::remove_dir_all(self.0.join(WAITS));
@@ -248,4 +252,21 @@ fn name_of(task_id: &str) -> String {
 fn below(slot: &Path) -> Option<PathBuf> {
     let store = slot.parent()?;
     Some(store.parent()?.join(TASKS).join(store.file_name()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_empty_directory_or_one_with_only_notes_has_nothing_to_resume() {
+        let state = tempfile::tempdir().unwrap();
+        let has_files = || TaskDir::has_files_in(state.path(), "store", "a");
+        let dir = TaskDir(state.path().join(TASKS).join("store").join(name_of("a")));
+        fs::create_dir_all(dir.path().join(WAITS)).unwrap();
+        dir.note_leftovers(1).unwrap();
+        assert!(!has_files());
+        fs::write(dir.path().join("checkpoint"), "").unwrap();
+        assert!(has_files());
+    }
 }
