@@ -56,7 +56,7 @@ pub use merge::REBASED;
 pub(crate) use merge::{Foundation, Logged, Omitted, Replayed, Repository, Standing, live_diff};
 pub(crate) use open::{Request, Session, Start};
 pub use origin::has_uncommitted;
-pub(crate) use origin::{OriginError, committed_file, find_origin, tracked_files};
+pub(crate) use origin::{OriginError, committed_file, find_origin, project_files};
 pub use project::{INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub use range::{DiffFile, PatchOptions};

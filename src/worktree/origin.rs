@@ -76,9 +76,10 @@ pub fn has_uncommitted(directory: &Path, except: &[PathBuf]) -> bool {
     Git::at(directory).timeout(TIMEOUT).beginning(words, 0).is_ok_and(|lines| !lines.is_empty())
 }
 
-/// The files in a directory that git tracks, relative to it. Only a warning depends on them.
-pub(crate) fn tracked_files(directory: &Path) -> Vec<PathBuf> {
-    let listed = Git::at(directory).timeout(TIMEOUT).run(["ls-files", "-z"]).unwrap_or_default();
+/// The files that git tracks below a directory, and the new ones beside them. Only a warning depends on them.
+pub(crate) fn project_files(directory: &Path) -> Vec<PathBuf> {
+    let list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "--directory"];
+    let listed = Git::at(directory).timeout(TIMEOUT).run(list).unwrap_or_default();
     fields(&listed).map(PathBuf::from).collect()
 }
 

@@ -213,18 +213,27 @@ fn an_append_names_the_code_that_was_edited_after_earlier_rows_had_run() {
             done(bench, &format!("{add} -- sh ./t.sh {{seed}} --config=a.yaml --out o.csv 2>&1"))
         };
         write_script(bench);
-        done(bench, "touch model.py notes.md a.yaml b.yaml; git init -q; git add *.py *.md b.yaml");
+        done(bench, "mkdir src tests out; touch src/model.py tests/t.py notes.md a.yaml b.yaml");
+        done(bench, "git init -q; git add src tests notes.md b.yaml");
         append(1);
         done(bench, "touch t.sh");
         assert!(!append(2).contains("changed"), "no row has run");
         drain(bench);
         // The clock of file times lags by a tick.
-        done(bench, "sleep 0.05; touch notes.md b.yaml o.csv untracked.py");
+        done(bench, "sleep 0.05; touch notes.md b.yaml o.csv out/copy.py tests/t.py");
         assert!(!append(3).contains("changed"), "the command uses none of these");
-        done(bench, "sleep 0.05; touch t.sh model.py a.yaml");
+        done(bench, "sleep 0.05; touch t.sh src/model.py a.yaml");
         let said = append(4);
-        assert!(said.contains("a.yaml, model.py, t.sh changed after earlier rows"), "{said}");
+        assert!(said.contains("a.yaml, src/model.py, t.sh changed after earlier rows"), "{said}");
         assert!(!append(5).contains("changed"), "an edit is named once");
+        done(bench, "sleep 0.05; touch src/new.py");
+        assert!(append(6).contains("src/new.py changed"));
+        // Outside the repository, this begins another batch.
+        done(bench, "rm -r .git");
+        append(1);
+        drain(bench);
+        done(bench, "sleep 0.05; touch helper.py");
+        assert!(append(2).contains("helper.py changed"));
     });
 }
 

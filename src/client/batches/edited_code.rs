@@ -11,7 +11,7 @@ use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{batch_members, find_task};
-use crate::worktree::tracked_files;
+use crate::worktree::project_files;
 
 const CODE: &[&str] = &[
     "bash", "c", "cc", "cpp", "cu", "go", "h", "jl", "js", "lua", "m", "pl", "py", "r", "rb", "rs",
@@ -54,14 +54,17 @@ impl Queue {
     }
 }
 
-/// A command that runs a script or a module may import any code that git tracks in its directory.
+/// A command that runs a script or a module may import any code of the project but its tests.
 fn edited_since(directory: &Path, command: &str, since: f64) -> Vec<String> {
     let words = Vec::from_iter(command.split([' ', '\n', '\'', '"', '=', ';']));
     let named = words.iter().map(|word| PathBuf::from(word.trim_start_matches("./")));
     let mut files: BTreeSet<_> =
         named.filter(|path| is_one_of(CODE, path) || is_one_of(CONFIGURATION, path)).collect();
     if words.contains(&"-m") || files.iter().any(|path| is_one_of(CODE, path)) {
-        files.extend(tracked_files(directory).into_iter().filter(|path| is_one_of(CODE, path)));
+        // Without git, or in a directory that it does not know, only the top level counts.
+        let top = directory.read_dir().into_iter().flatten().flatten();
+        let all = top.map(|entry| entry.file_name().into()).chain(project_files(directory));
+        files.extend(all.filter(|path: &PathBuf| is_one_of(CODE, path) && !is_test(path)));
     }
     let modified_at = |path: &Path| {
         let time = directory.join(path).metadata().ok()?.modified().ok()?;
@@ -69,6 +72,11 @@ fn edited_since(directory: &Path, command: &str, since: f64) -> Vec<String> {
     };
     files.retain(|path| modified_at(path).is_some_and(|at| at > since));
     files.iter().map(|path| path.display().to_string()).collect()
+}
+
+fn is_test(path: &Path) -> bool {
+    let mut names = path.iter().filter_map(|name| name.to_str());
+    names.any(|name| ["test", "tests"].contains(&name) || name.starts_with("test_"))
 }
 
 fn is_one_of(extensions: &[&str], path: &Path) -> bool {
