@@ -124,6 +124,8 @@ class Session(Home):
         host = re.escape(socket.gethostname())
         for pattern, stand_in in (
             (re.escape(str(self.path)), "~"),
+            # The Python module passes on the prefix of its interpreter.
+            (rf"^{re.escape(sys.prefix)}$", "/usr"),
             (rf"\b({re.escape(getpass.getuser())}@)?{host}\b", "<host>"),
             (r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "<id>"),
             (r"\d{4}-\d\d-\d\dT[\d:.]+(Z|\+00:00)|\b1\d{9}\.\d+", "<time>"),
