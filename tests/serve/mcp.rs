@@ -279,11 +279,16 @@ fn tools_say_where_output_is_missing() {
         let _worker = bench.worker(&[]).ready();
         block_on(async {
             let (_server, client) = connect(bench, false).await;
-            let job = json!({ "command": ["sh", "-c", "yes | head -c 20000000"], "name": "flood" });
+            // An unoptimized build needs a minute to search millions of short lines.
+            let flood = "yes $(printf y%0999d 0) | head -c 20000000";
+            let job = json!({ "command": ["sh", "-c", flood], "name": "flood" });
             told(&client, "submit", job).await;
             assert!(bench.program(["wait", "flood"]).output().unwrap().status.success());
             let (result, _) = told(&client, "wait", json!({ "task": "flood" })).await;
-            assert!(result.contains("[only the end is shown]\ny\n"), "{result}");
+            assert!(
+                result.contains("[only the end is shown]\n") && result.contains("\ny0"),
+                "{result}"
+            );
             let (found, _) = told(&client, "log", json!({ "task": "flood", "search": "n" })).await;
             assert!(found.contains("bytes are not kept here and were not searched"), "{found}");
         });
