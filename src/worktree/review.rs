@@ -47,7 +47,7 @@ static SELECTION: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 
-pub(super) fn is_test(path: &str) -> bool {
+pub(crate) fn is_test(path: &str) -> bool {
     TEST_FILE.is_match(path) || IN_TEST_DIRECTORY.is_match(path)
 }
 

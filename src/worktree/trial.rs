@@ -23,7 +23,7 @@ use crate::isolation::{Bubblewrap, Isolated, Isolator};
 /// A line that no language accepts.
 const BROKEN: &str = ")]} broken on purpose\n";
 #[rustfmt::skip]
-const SOURCES: &[&str] = &[
+pub(crate) const SOURCES: &[&str] = &[
     "py", "js", "mjs", "cjs", "jsx", "ts", "tsx", "rs", "go", "c", "cc", "cpp", "java", "kt", "cs", "rb", "php", "swift", "ex", "zig", "sh",
 ];
 /// A check that fails only without these has not looked at the code.

@@ -220,14 +220,14 @@ fn an_append_names_the_code_that_was_edited_after_earlier_rows_had_run() {
         assert!(!append(2).contains("changed"), "no row has run");
         drain(bench);
         // The clock of file times lags by a tick.
-        done(bench, "sleep 0.05; touch notes.md b.yaml o.csv out/copy.py tests/t.py");
+        done(bench, "sleep 0.05; touch notes.md b.yaml o.csv out/copy.py tests/t.py a.test.mjs");
         assert!(!append(3).contains("changed"), "the command uses none of these");
         done(bench, "sleep 0.05; touch t.sh src/model.py a.yaml");
         let said = append(4);
         assert!(said.contains("a.yaml, src/model.py, t.sh changed after earlier rows"), "{said}");
         assert!(!append(5).contains("changed"), "an edit is named once");
-        done(bench, "sleep 0.05; touch src/new.py");
-        assert!(append(6).contains("src/new.py changed"));
+        done(bench, "sleep 0.05; touch src/new.mjs src/new.R");
+        assert!(append(6).contains("src/new.R, src/new.mjs changed"));
         // Outside the repository, this begins another batch.
         done(bench, "rm -r .git");
         append(1);

@@ -11,12 +11,12 @@ use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{batch_members, find_task};
-use crate::worktree::project_files;
+use crate::worktree::trial::SOURCES;
+use crate::worktree::{is_test, project_files};
 
-const CODE: &[&str] = &[
-    "bash", "c", "cc", "cpp", "cu", "go", "h", "jl", "js", "lua", "m", "pl", "py", "r", "rb", "rs",
-    "sh", "ts",
-];
+/// What experiments are also written in.
+const OTHER_SOURCES: &[&str] =
+    &["bash", "cu", "f90", "h", "hpp", "jl", "lua", "m", "pl", "pyx", "r"];
 /// These count only if the command names them, since a new row often comes with a file of its own.
 const CONFIGURATION: &[&str] = &["gin", "toml", "yaml", "yml"];
 
@@ -59,12 +59,14 @@ fn edited_since(directory: &Path, command: &str, since: f64) -> Vec<String> {
     let words = Vec::from_iter(command.split([' ', '\n', '\'', '"', '=', ';']));
     let named = words.iter().map(|word| PathBuf::from(word.trim_start_matches("./")));
     let mut files: BTreeSet<_> =
-        named.filter(|path| is_one_of(CODE, path) || is_one_of(CONFIGURATION, path)).collect();
-    if words.contains(&"-m") || files.iter().any(|path| is_one_of(CODE, path)) {
+        named.filter(|path| is_code(path) || is_one_of(CONFIGURATION, path)).collect();
+    if words.contains(&"-m") || files.iter().any(|path| is_code(path)) {
         // Without git, or in a directory that it does not know, only the top level counts.
         let top = directory.read_dir().into_iter().flatten().flatten();
         let all = top.map(|entry| entry.file_name().into()).chain(project_files(directory));
-        files.extend(all.filter(|path: &PathBuf| is_one_of(CODE, path) && !is_test(path)));
+        files.extend(
+            all.filter(|path: &PathBuf| is_code(path) && !is_test(&path.to_string_lossy())),
+        );
     }
     let modified_at = |path: &Path| {
         let time = directory.join(path).metadata().ok()?.modified().ok()?;
@@ -74,9 +76,8 @@ fn edited_since(directory: &Path, command: &str, since: f64) -> Vec<String> {
     files.iter().map(|path| path.display().to_string()).collect()
 }
 
-fn is_test(path: &Path) -> bool {
-    let mut names = path.iter().filter_map(|name| name.to_str());
-    names.any(|name| ["test", "tests"].contains(&name) || name.starts_with("test_"))
+fn is_code(path: &Path) -> bool {
+    is_one_of(SOURCES, path) || is_one_of(OTHER_SOURCES, path)
 }
 
 fn is_one_of(extensions: &[&str], path: &Path) -> bool {
