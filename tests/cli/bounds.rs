@@ -1,6 +1,6 @@
 //! However many tasks there are, short answers read a bounded number of rows. PostgreSQL counts them.
 
-use testkit::places::{Engine, engines};
+use testkit::places::postgres;
 use testkit::polling::{check, until};
 
 use crate::cli::program::Cli;
@@ -18,7 +18,7 @@ fn rows_read(cli: &Cli) -> i64 {
 
 #[test]
 fn a_short_answer_reads_a_bounded_number_of_rows() {
-    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+    if let Some(engine) = postgres() {
         let cli = Cli::with_store(engine);
         cli.submit(&["agent", "--name", "first"]);
         cli.place.raw().run(&format!(

@@ -94,7 +94,7 @@ fn every_request_for_tls_names_the_build_that_has_it() {
         (refusing(&format!("pg_hba.conf rejects connection {login}")), None),
         (refusing("SSL required"), None),
     ]);
-    if testkit::places::engines().contains(&Engine::Postgres) {
+    if testkit::places::postgres().is_some() {
         let server = std::env::var("TEST_DATABASE_URL").unwrap();
         cases.push((server, Some(("PGCHANNELBINDING", "require"))));
     }

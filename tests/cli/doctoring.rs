@@ -10,7 +10,7 @@ use leasehold::process::LockTable;
 use leasehold::process::slot::Slot;
 use leasehold::store::ops::store_id;
 use serde_json::Value;
-use testkit::places::{Engine, engines};
+use testkit::places::{Engine, engines, postgres};
 use testkit::polling::until;
 
 use crate::cli::desk::Desk;
@@ -173,7 +173,7 @@ fn a_damaged_page_is_found_and_the_file_is_not_changed() {
 
 #[test]
 fn an_unreachable_server_is_reported_without_its_password() {
-    if !engines().contains(&Engine::Postgres) {
+    if postgres().is_none() {
         return;
     }
     let cli = Cli::new(Engine::Sqlite);
@@ -191,10 +191,7 @@ fn an_unreachable_server_is_reported_without_its_password() {
 
 #[test]
 fn a_server_that_may_lose_or_refuse_writes_is_reported() {
-    for engine in engines() {
-        if engine != Engine::Postgres {
-            continue;
-        }
+    if let Some(engine) = postgres() {
         let cli = Cli::with_store(engine);
         cli.submit(&["agent"]);
         for (setting, check, todo) in [
@@ -211,10 +208,7 @@ fn a_server_that_may_lose_or_refuse_writes_is_reported() {
 
 #[test]
 fn a_transaction_that_blocks_the_event_feed_is_reported() {
-    for engine in engines() {
-        if engine != Engine::Postgres {
-            continue;
-        }
+    if let Some(engine) = postgres() {
         let cli = Cli::with_store(engine);
         cli.submit(&["agent"]);
         let mut left_open = cli.place.raw();

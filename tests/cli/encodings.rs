@@ -3,7 +3,7 @@
 use std::fs;
 
 use serde_json::{Value, json};
-use testkit::places::{Engine, Place, engines};
+use testkit::places::{Engine, Place, postgres};
 
 use crate::cli::program::{Cli, run};
 
@@ -20,7 +20,7 @@ struct Database {
 
 impl Database {
     fn new(test: &str, encoding: &str) -> Option<Database> {
-        let server = Place::new(engines().into_iter().find(|engine| *engine == Engine::Postgres)?);
+        let server = Place::new(postgres()?);
         let name = format!("{test}_{}_{}", encoding.to_lowercase(), std::process::id());
         server.raw().run(&format!(
             "CREATE DATABASE {name} TEMPLATE template0 ENCODING '{encoding}' LC_COLLATE 'C' LC_CTYPE 'C'"
@@ -140,7 +140,7 @@ fn sql_ascii_stores_every_character() {
 
 #[test]
 fn the_encoding_of_the_client_is_ignored() {
-    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+    if let Some(engine) = postgres() {
         let cli = Cli::new(engine);
         let of_session = format!("{}%20-cclient_encoding%3DLATIN1", cli.place.url);
         for (name, value) in [

@@ -11,7 +11,7 @@ use leasehold::diesel::connection::SimpleConnection;
 use leasehold::diesel::{Connection, SqliteConnection};
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
-use testkit::places::{Engine, engines};
+use testkit::places::{engines, postgres};
 use testkit::polling::{check, until};
 
 use crate::cli::program::{Answer, Cli, leasehold};
@@ -346,7 +346,7 @@ fn a_command_needs_the_list_where_others_can_write() {
     let mut add = home.command(&["--store", &store, "add", "--", "echo", "hi"]);
     add.env("LEASEHOLD_ALLOW_COMMANDS", "echo");
     assert_eq!(Answer::of(add.output().unwrap()).code, Some(0));
-    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+    if let Some(engine) = postgres() {
         let cli = Cli::with_store(engine);
         cli.run(&["add", "--", "echo"]).refused(1, "is on a server");
         let mut add = cli.command(["add", "--", "echo"]);

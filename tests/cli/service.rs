@@ -7,7 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
 
-use testkit::places::{Engine, engines};
+use testkit::places::{Engine, postgres};
 use testkit::skips::skip;
 
 use crate::cli::program::{Cli, run};
@@ -153,7 +153,7 @@ fn a_service_keeps_the_variables_of_libpq_where_only_its_owner_can_read_them() {
 
 #[test]
 fn a_relative_path_for_libpq_works_in_the_background_and_in_a_workflow() {
-    for engine in engines().into_iter().filter(|engine| *engine == Engine::Postgres) {
+    if let Some(engine) = postgres() {
         let cli = Cli::new(engine);
         // The worker moves to the home directory, and a workflow to that of its task.
         let here = tempfile::tempdir().unwrap();

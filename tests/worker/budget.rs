@@ -12,7 +12,7 @@ use diesel::connection::{InstrumentationEvent, set_default_instrumentation};
 use leasehold::process::GuardianProgram;
 use leasehold::{Runtime, RuntimeConfig, Supervision};
 use testkit::bench::{Bench, command};
-use testkit::places::{Engine, engines};
+use testkit::places::{Engine, all_engines};
 use testkit::polling::{check, until};
 use testkit::processes::unhurried;
 use testkit::skips::skip;
@@ -119,7 +119,7 @@ fn statements_of_a_task(bench: &Bench) -> Vec<String> {
 fn a_plain_task_keeps_its_budget_of_statements() {
     unhurried(|| {
         // The test's own connections are older, so their statements do not count.
-        let benches: Vec<Bench> = engines().into_iter().map(Bench::new).collect();
+        let benches: Vec<Bench> = all_engines().into_iter().map(Bench::new).collect();
         set_default_instrumentation(|| Some(Box::new(record))).unwrap();
         for bench in &benches {
             let budget = match bench.place.engine {

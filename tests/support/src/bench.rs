@@ -18,7 +18,7 @@ use leasehold::store::{HistoryEntry, Run};
 use leasehold::{Config, Runtime, RuntimeConfig};
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::places::{Db, Engine, Place, Raw, engines, patiently, server};
+use crate::places::{Db, Engine, Place, Raw, engines, patiently, postgres, server};
 use crate::polling::until;
 
 /// The programs that the tasks may run.
@@ -33,17 +33,9 @@ pub struct Bench {
     pub place: Place,
 }
 
-/// Runs a test on all engines at the same time, since tests mostly wait. If its name begins with a word of
-/// `TEST_ONE_ENGINE`, it runs on the first only.
+/// Runs a test on its engines at the same time, since tests mostly wait.
 pub fn on_engines(test: impl Fn(&Bench) + Sync) {
-    let mut engines = engines();
-    let (thread, areas) = (std::thread::current(), std::env::var("TEST_ONE_ENGINE"));
-    if let (Some(name), Ok(areas)) = (thread.name(), areas)
-        && areas.split_whitespace().any(|area| name.starts_with(area))
-    {
-        engines.truncate(1);
-    }
-    on(&engines, test);
+    on(&engines(), test);
 }
 
 /// Runs a test on SQLite only.
@@ -53,9 +45,7 @@ pub fn on_sqlite(test: impl Fn(&Bench) + Sync) {
 
 /// Runs a test on PostgreSQL only.
 pub fn on_postgres(test: impl Fn(&Bench) + Sync) {
-    let engines: Vec<_> =
-        engines().into_iter().filter(|engine| *engine == Engine::Postgres).collect();
-    on(&engines, test);
+    on(postgres().as_slice(), test);
 }
 
 fn on(engines: &[Engine], test: impl Fn(&Bench) + Sync) {

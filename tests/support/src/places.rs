@@ -51,9 +51,26 @@ impl Engine {
     }
 }
 
-/// The engines to test on. Without `TEST_DATABASE_URL`, PostgreSQL is skipped with a message. `TEST_ONLY_POSTGRES` is for
-/// a second run on another version of the server.
+/// The engines to repeat a test on. If its name begins with a word of `TEST_ONE_ENGINE`, that is only the first.
 pub fn engines() -> Vec<Engine> {
+    let mut engines = all_engines();
+    let (thread, areas) = (std::thread::current(), std::env::var("TEST_ONE_ENGINE"));
+    if let (Some(name), Ok(areas)) = (thread.name(), areas)
+        && areas.split_whitespace().any(|area| name.starts_with(area))
+    {
+        engines.truncate(1);
+    }
+    engines
+}
+
+/// For a test of something that only PostgreSQL has.
+pub fn postgres() -> Option<Engine> {
+    all_engines().into_iter().find(|engine| *engine == Engine::Postgres)
+}
+
+/// Without `TEST_DATABASE_URL`, PostgreSQL is skipped with a message. `TEST_ONLY_POSTGRES` is for a second run on another
+/// version of the server.
+pub fn all_engines() -> Vec<Engine> {
     match std::env::var("TEST_DATABASE_URL") {
         Ok(_) if std::env::var_os("TEST_ONLY_POSTGRES").is_some() => vec![Engine::Postgres],
         Ok(_) => vec![Engine::Sqlite, Engine::Postgres],
