@@ -1,4 +1,4 @@
-"""The real lionagi Studio with a worker inside. `.ci/studio` runs this."""
+"""The real lionagi Studio with a worker inside. `.ci/studio` and `.ci/lionagi` run this."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""The whole chain: Studio, `li`, the real Claude Code and a scripted model. `.ci/studio` runs this."""
+"""The whole chain: Studio, `li`, the real Claude Code and a scripted model. `.ci/lionagi` runs this."""
 
 import json
 import os
