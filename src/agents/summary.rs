@@ -12,6 +12,7 @@ use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
 use super::turn::Turn;
 use crate::domain::agent_options::AgentOptions;
 use crate::domain::agent_outcome::AgentOutcome;
+use crate::domain::contract::is_wait_for_turn;
 use crate::domain::ending::Cost;
 use crate::domain::payer::Payer;
 use crate::domain::secret::masked;
@@ -119,7 +120,7 @@ impl Summary {
     pub(super) fn line(&mut self, line: &str) {
         match events(self.agent, line) {
             Some(events) => events.into_iter().for_each(|event| self.event(event)),
-            None if line.is_empty() => {}
+            None if line.is_empty() || is_wait_for_turn(line) => {}
             None => {
                 self.tail.drain(..self.tail.len().saturating_sub(TAIL_LINES - 1));
                 self.tail.push_back(shortened_to_bytes(line, TAIL_WIDTH));

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::{Runner, STOPPED, say, task_dir};
+use crate::domain::contract::WAITS_FOR_TURN;
 use crate::process::{End, disk};
 use crate::worktree::{Tree, checks_directory};
 
@@ -38,7 +39,7 @@ impl Runner {
         let try_all = || paths.iter().find_map(|path| try_lock(path).transpose()).transpose();
         let mut taken = try_all();
         if matches!(taken, Ok(None)) {
-            say("waiting for the check of another task in this repository");
+            say(WAITS_FOR_TURN);
             excused(|| {
                 while matches!(taken, Ok(None)) && !self.process.pause(POLL) {
                     taken = try_all();

@@ -43,6 +43,30 @@ fn checks_take_turns_and_the_wait_is_no_silence() {
 }
 
 #[test]
+fn the_wait_for_a_turn_is_no_output_of_a_failed_check() {
+    in_repo(|repo| {
+        repo.queue_agent("first", &["--check", &gate("first")], "touch x");
+        let mut worker = repo.worker(&["--until-empty"]);
+        repo.until_at("first");
+        for (name, most) in [("once", "1"), ("twice", "2")] {
+            let options = ["--max-failures", most, "--check", "! grep . bad"];
+            repo.queue_agent(name, &options, "echo the cause >bad");
+        }
+        let waiting = || repo.sh("find ~ -name .leasehold-excused").lines().count();
+        until(|| check(waiting() == 2, "they do not wait"));
+        repo.open("first");
+        worker.leaves_with(0);
+        let wait = "waiting for the check";
+        let log = repo.program(&["log", "once"]).output().unwrap();
+        assert_has(String::from_utf8([log.stdout, log.stderr].concat()).unwrap(), wait);
+        assert_has(repo.sh("cat ~/prompt"), "ended with:\nthe cause");
+        for text in [repo.attention("once"), repo.reported(), repo.sh("cat ~/prompt")] {
+            assert!(text.contains("the cause") && !text.contains(wait), "{text}");
+        }
+    });
+}
+
+#[test]
 fn only_an_agents_check_gets_ci_and_only_if_the_user_has_not_set_it() {
     in_repo(|repo| {
         let options = ["--setup", "echo setup=$CI >>~/seen", "--check", "echo check=$CI >>~/seen"];

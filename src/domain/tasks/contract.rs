@@ -18,6 +18,8 @@ use crate::domain::text::secret;
 pub const CHECK: &str = "check";
 /// The default timeout of a check command, in seconds.
 pub const CHECK_SECONDS: f64 = 60.0;
+/// What the runner prints while a check waits for its turn.
+pub(crate) const WAITS_FOR_TURN: &str = "waiting for the check of another task in this repository";
 /// How tools report that the test runner or the script of a check is missing.
 const NOT_INSTALLED: [&str; 12] = [
     ": No module named pytest",
@@ -289,6 +291,11 @@ pub fn leftovers_in_words(count: u64) -> Option<String> {
         1 => Some("one of its processes was still running and was killed".into()),
         many => Some(format!("{many} of its processes were still running and were killed")),
     }
+}
+
+/// Whether a line of output is [`WAITS_FOR_TURN`], which would read as the cause if the check fails afterwards.
+pub(crate) fn is_wait_for_turn(line: &str) -> bool {
+    line.trim_end().strip_prefix("leasehold: ") == Some(WAITS_FOR_TURN)
 }
 
 fn path_problem(path: &str, has_cwd: bool) -> Option<&'static str> {

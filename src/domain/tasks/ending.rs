@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::contract::leftovers_in_words;
+use super::contract::{is_wait_for_turn, leftovers_in_words};
 use super::grounds::Grounds;
 use super::reason::{Reason, ReasonCode};
 use super::status::Status;
@@ -242,6 +242,8 @@ impl Ending {
     pub fn unmet(why: &str, output: &str) -> Ending {
         let why = storable(&format!("{UNMET}{why}"));
         let mut ending = Ending::failed(ReasonCode::CONTRACT_UNMET, 0, why);
+        let output: String =
+            output.split_inclusive('\n').filter(|line| !is_wait_for_turn(line)).collect();
         if !output.is_empty() {
             ending.error_detail = ending.error_detail.map(|why| format!("{why}\n{output}"));
         }
