@@ -61,7 +61,7 @@ pub use project::{INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub use range::{DiffFile, PatchOptions};
 pub(crate) use relocate::has_old_paths;
-pub(crate) use review::is_test;
+pub(crate) use review::belongs_to_tests;
 pub(crate) use shared::remove_config_lock;
 pub(crate) use space::{EXIT_NO_SPACE, is_no_space};
 pub(crate) use travel::{

@@ -23,9 +23,11 @@ static TEST_FILE: LazyLock<Regex> = LazyLock::new(|| {
         r"(^|/)(test_[^/]*\.py|tests?\.(py|rs|[cm]?[jt]s)|[^/]*[._-](test|spec)\.\w+|[^/]*Tests?\.(java|kt|cs))$",
     )
 });
-static IN_TEST_DIRECTORY: LazyLock<Regex> = LazyLock::new(|| {
-    regex(r"(^|/)(tests?|__tests__|spec)/.*\.(py|rs|[cm]?[jt]sx?|go|rb|sh|bats|c|cc|cpp|java)$")
-});
+static IN_TEST_DIRECTORY: LazyLock<Regex> =
+    LazyLock::new(|| regex(r"(^|/)(tests?|__tests__|spec)/"));
+/// Other files in a directory of tests count as their data.
+static TEST_LANGUAGE: LazyLock<Regex> =
+    LazyLock::new(|| regex(r"\.(py|rs|[cm]?[jt]sx?|go|rb|sh|bats|c|cc|cpp|java)$"));
 /// The line that makes something a test, up to the end of its name.
 static TEST: LazyLock<Regex> = LazyLock::new(|| {
     regex(
@@ -47,7 +49,12 @@ static SELECTION: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 
-pub(crate) fn is_test(path: &str) -> bool {
+pub(super) fn is_test(path: &str) -> bool {
+    TEST_FILE.is_match(path) || IN_TEST_DIRECTORY.is_match(path) && TEST_LANGUAGE.is_match(path)
+}
+
+/// Whether a file is a test in any language, or data of one.
+pub(crate) fn belongs_to_tests(path: &str) -> bool {
     TEST_FILE.is_match(path) || IN_TEST_DIRECTORY.is_match(path)
 }
 

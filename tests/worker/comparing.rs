@@ -221,6 +221,7 @@ fn an_append_names_the_code_that_was_edited_after_earlier_rows_had_run() {
         drain(bench);
         // The clock of file times lags by a tick.
         done(bench, "sleep 0.05; touch notes.md b.yaml o.csv out/copy.py tests/t.py a.test.mjs");
+        done(bench, "touch tests/runtests.jl tests/fit.R; git add tests");
         assert!(!append(3).contains("changed"), "the command uses none of these");
         done(bench, "sleep 0.05; touch t.sh src/model.py a.yaml");
         let said = append(4);

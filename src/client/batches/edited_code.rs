@@ -12,7 +12,7 @@ use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{batch_members, find_task};
 use crate::worktree::trial::SOURCES;
-use crate::worktree::{is_test, project_files};
+use crate::worktree::{belongs_to_tests, project_files};
 
 /// What experiments are also written in.
 const OTHER_SOURCES: &[&str] =
@@ -65,7 +65,9 @@ fn edited_since(directory: &Path, command: &str, since: f64) -> Vec<String> {
         let top = directory.read_dir().into_iter().flatten().flatten();
         let all = top.map(|entry| entry.file_name().into()).chain(project_files(directory));
         files.extend(
-            all.filter(|path: &PathBuf| is_code(path) && !is_test(&path.to_string_lossy())),
+            all.filter(|path: &PathBuf| {
+                is_code(path) && !belongs_to_tests(&path.to_string_lossy())
+            }),
         );
     }
     let modified_at = |path: &Path| {
