@@ -42,6 +42,8 @@ const CHUNK: usize = TASKS_PER_TRANSACTION;
 const MAX_OPEN_SNAPSHOTS: usize = 20;
 /// How often a retry starts over because new dependents were submitted meanwhile.
 const MAX_ROUNDS: usize = 20;
+/// The new tasks of an interrupted retry may end before the command is repeated, and the same selection then matches them.
+const HALF_RETRIED: &str = "run the same command again for the rest, but new tasks that have failed by then are retried a second time";
 
 /// What [`Queue::retry_many`] changes. Everything else is copied from the old tasks.
 #[derive(Clone, Default)]
@@ -252,6 +254,9 @@ impl Queue {
             return Err(
                 InvalidArgument { what, given, rule: "give one task by its id or name" }.into()
             );
+        }
+        if selection.statuses != [Status::Cancelled] {
+            self.meter.advise(HALF_RETRIED.into());
         }
         let selected: HashSet<String> =
             named.iter().chain(&matched).map(|task| task.id.clone()).collect();

@@ -6,7 +6,8 @@ use std::process::Stdio;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::{Either, select};
-use leasehold::client::{NewBatch, Selection};
+use leasehold::client::{NewBatch, RetryOptions, Selection};
+use leasehold::domain::status::Status;
 use leasehold::domain::transition::Principal;
 use leasehold::internal::{Meter, metered};
 use leasehold::types::Parameters;
@@ -67,6 +68,24 @@ fn a_stop_rolls_back_the_one_transaction_of_a_change() {
             assert_eq!(wait(queue.select(&Selection::all())).unwrap(), before, "{change}");
             assert_eq!(wait(queue.batches(None, 9)).unwrap(), std::slice::from_ref(&stored));
         }
+    }
+}
+
+#[test]
+fn the_advice_after_a_retry_warns_if_a_repeat_may_select_the_new_tasks() {
+    let place = Place::with_store(Engine::Sqlite);
+    let queue = Queue::open(&place.url).unwrap();
+    wait(queue.submit_batch(batch("sweep", 2))).unwrap();
+    let sweep = || Selection::of(["sweep"]);
+    let cancelled = || sweep().status(Status::Cancelled);
+    for (selection, warns) in
+        [(sweep(), true), (cancelled().status(Status::Failed), true), (cancelled(), false)]
+    {
+        wait(queue.cancel_many(&sweep(), &Principal::operator("ada"))).unwrap();
+        let meter = Meter::new(|| false);
+        wait(metered(&queue, &meter).retry_many(&selection, &RetryOptions::default())).unwrap();
+        let advice = meter.reading().advice.unwrap_or_default();
+        assert_eq!(advice.contains("a second time"), warns, "{selection:?}");
     }
 }
 
