@@ -20,8 +20,8 @@ pub use batch::ReportedBatch;
 pub use merged::MergedBranch;
 use merged::SetAsideBranch;
 use payers::PayerCost;
-pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
+pub(crate) use task::{MAX_ANSWER_CHARS, line_of_check};
 pub use text::{TextStyle, Tone};
 pub use wording::{Notice, NoticeSubject};
 

@@ -153,11 +153,9 @@ impl ReportedTask {
             contract.check.is_some() || contract.json.is_some() || !contract.files.is_empty()
         });
         let detail = task.error_detail.as_deref().unwrap_or_default();
-        let last = |count| output_of(detail, grounds.unmet.is_some(), count);
-        let output = last(MAX_OUTPUT_LINES);
+        let output = output_of(detail, grounds.unmet.is_some(), MAX_OUTPUT_LINES);
         // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
-        let of_check =
-            facts.answer.as_ref().and_then(|_| cause_of_check(&last(usize::MAX).join("\n")));
+        let of_check = facts.answer.as_ref().and_then(|_| line_of_check(detail, &grounds));
         let diagnosis = task.grounds().diagnosis;
         let has_failed_check = grounds.diagnosis.is_some()
             || grounds.unmet.as_ref().is_some_and(|it| it.check_end().is_some());
@@ -174,7 +172,7 @@ impl ReportedTask {
             ended_at: task.ended_at.or(task.updated_at).unwrap_or(task.created_at),
             seconds: facts.seconds,
             attempts,
-            reason: reason_of(task, &grounds, of_check.as_ref())
+            reason: reason_of(task, &grounds, of_check)
                 .map(|reason| cut(&uncoloured(&reason), MAX_LINE)),
             check: match (&grounds.unmet, task.declared().filter(|_| task.needs_reply())) {
                 (Some(_), _) => Some(CheckResult::Failed),
@@ -228,16 +226,14 @@ impl ReportedTask {
     }
 }
 
-fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<&String>) -> Option<String> {
+fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<String>) -> Option<String> {
     let attempts = match task.lease_attempts {
         ..=1 => String::new(),
         count => format!(" after {count} attempts"),
     };
     if let Some(unmet) = &grounds.unmet {
         // The output of a check says more than its exit code.
-        let has_exited = matches!(unmet.check_end(), Some(CommandEnd::Failed(_)));
-        let line = check_line.filter(|_| has_exited && !grounds.is_hopeless);
-        let why = line.map_or_else(|| unmet.brief(), |line| cut(line.trim(), MAX_LINE / 2));
+        let why = check_line.unwrap_or_else(|| unmet.brief());
         // A red base has a notice of its own.
         let is_red = matches!(grounds.diagnosis, Some(Diagnosis::RedBase(_)));
         let advice = if is_red && !grounds.is_hopeless { String::new() } else { grounds.advice() };
@@ -257,6 +253,14 @@ fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<&String>) -> Opti
         Some(why) => format!("{status}{attempts}: {}", why.lines().next().unwrap_or_default()),
         None => format!("{status}{attempts}"),
     })
+}
+
+/// The line with which an agent's check has failed, if the check ran to its end. `detail` must be masked already.
+pub(crate) fn line_of_check(detail: &str, grounds: &Grounds) -> Option<String> {
+    let has_exited = matches!(grounds.unmet.as_ref()?.check_end()?, CommandEnd::Failed(_));
+    let output =
+        (has_exited && !grounds.is_hopeless).then(|| output_of(detail, true, usize::MAX))?;
+    Some(cut(cause_of_check(&output.join("\n"))?.trim(), MAX_LINE / 2))
 }
 
 /// The last lines of a failure's details. Standard error comes first there, and says more, but a check may use either.

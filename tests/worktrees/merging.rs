@@ -121,7 +121,7 @@ fn a_failed_check_goes_back_with_its_output_at_most_twice() {
         repo.work_in_order();
         assert_eq!(repo.changes(MERGED), "A n1 A other");
         assert_eq!(repo.agent_runs(), 3 + 1 + 2);
-        assert_has(repo.problem("never"), "after 2 repairs");
+        assert_has(repo.problem("never"), "exit code 1: too 2 many) after 2 repairs");
     });
 }
 

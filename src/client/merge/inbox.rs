@@ -12,6 +12,7 @@ use crate::domain::status::Status;
 use crate::domain::worktree::{DiffStat, TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
+use crate::report::line_of_check;
 use crate::report::merged::{MergedBranch, SetAsideBranch};
 use crate::report::phrases::{attention_of, outcome_of};
 use crate::store::ops::{
@@ -249,7 +250,12 @@ impl Queue {
             Some(attention) => format!("its repair needs attention: {attention}"),
             None if let Some(unmet) = &grounds.unmet => match unmet {
                 Unmet::Markers(_) => request.still(&request.obstacle),
-                _ => request.still(&format!("fails ({unmet}{})", grounds.advice())),
+                _ => {
+                    let detail = masked(last.error_detail.as_deref().unwrap_or_default());
+                    let line = line_of_check(&detail, &grounds).map(|line| format!(": {line}"));
+                    let line = line.unwrap_or_default();
+                    request.still(&format!("fails ({unmet}{line}{})", grounds.advice()))
+                }
             },
             None if last.needs_reply() => {
                 format!("{}, and its repair needs a reply", request.obstacle)
