@@ -3,11 +3,12 @@
 mod timeouts;
 
 use std::cell::RefCell;
+use std::pin::pin;
 use std::rc::Rc;
 use std::time::Duration;
 
 use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, WrapFuture};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 use tracing::{Instrument, Span, debug, info, warn};
 
 use super::DeathWatch;
@@ -129,7 +130,7 @@ async fn beat(state: &State, last: &LastBeat) -> Result<(), StoreError> {
         report: Some(report.0.clone()),
         at,
     };
-    let written = services.writer.write(heartbeat, Lane::First).await;
+    let written = warn_if_unanswered(services, services.writer.write(heartbeat, Lane::First)).await;
     written.inspect_err(|error| warn!(%error, "no heartbeat"))?;
     let (last_at, (_, gpus, host)) = last.borrow().clone().unwrap_or_default();
     let is_repeated = (at / REPORT_AGAIN).floor() != (last_at / REPORT_AGAIN).floor();
@@ -143,6 +144,20 @@ async fn beat(state: &State, last: &LastBeat) -> Result<(), StoreError> {
     }
     last.replace(Some((at, report)));
     Ok(())
+}
+
+/// A stuck tunnel or pooler still acknowledges packets, so no timeout of TCP ends the wait for an answer.
+async fn warn_if_unanswered<T>(services: &Services, write: impl Future<Output = T>) -> T {
+    let ttl = Duration::try_from_secs_f64(services.config.queue.heartbeat_ttl);
+    let (ttl, mut write) = (ttl.unwrap_or(Duration::MAX), pin!(write));
+    if let Ok(answer) = timeout(ttl, &mut write).await {
+        return answer;
+    }
+    warn!(
+        waited = ?ttl,
+        "the store does not answer, so no task starts; if a connection is stuck, `leasehold restart` replaces it"
+    );
+    write.await
 }
 
 /// What this worker says about itself.

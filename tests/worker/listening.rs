@@ -6,6 +6,7 @@ use testkit::bench::{Bench, Worker, command, needing, on_postgres, sh};
 use testkit::machine::{thread_wakeups, until_woken};
 use testkit::polling::{check, until};
 use testkit::pooler::{Passing, Pooler};
+use testkit::proxy::Proxy;
 
 use crate::worker::support::{printed, until_logged};
 
@@ -116,6 +117,20 @@ fn a_worker_polls_while_its_listening_connection_is_broken() {
         pooler.cut_listeners();
         bench.until_status(&bench.submit(&command("true", &[])), "completed");
         pooler.take_until(3, POLL);
+    });
+}
+
+#[test]
+fn a_worker_says_when_its_connections_stay_open_without_an_answer() {
+    on_postgres(|bench| {
+        let proxy = Proxy::to(&bench.place.url);
+        let mut program = bench.program(["worker", "--heartbeat-ttl", "600ms"]);
+        program.env("LEASEHOLD_STORE", &proxy.url);
+        let worker = Worker::start(program, bench.log_file()).ready();
+        proxy.fall_silent();
+        until_logged(&worker, "the store does not answer, so no task starts");
+        proxy.speak_again();
+        bench.until_status(&bench.submit(&command("true", &[])), "completed");
     });
 }
 
