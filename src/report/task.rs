@@ -7,7 +7,7 @@ use super::ReportCost;
 use super::phrases::{attention_of, command_of, is_cancelled_unstarted, outcome_of};
 use crate::agents::compat::said;
 use crate::domain::agent_outcome::AgentOutcome;
-use crate::domain::cause::cause_of_check;
+use crate::domain::cause::{cause_of_check, collection_error};
 use crate::domain::compat::stored_text::is_silent_exit;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::grounds::{CommandEnd, Grounds};
@@ -154,8 +154,10 @@ impl ReportedTask {
         });
         let detail = task.error_detail.as_deref().unwrap_or_default();
         let output = output_of(detail, grounds.unmet.is_some(), MAX_OUTPUT_LINES);
-        // What follows an agent's turn is the output of its check. The output of a command has no such boundary.
-        let of_check = facts.answer.as_ref().and_then(|_| line_of_check(detail, &grounds));
+        // What follows an agent's turn is the output of its check. The output of a command has no such boundary, so only
+        // a test runner's error is taken for the check's.
+        let is_of_check = facts.answer.is_some() || collection_error(detail).is_some();
+        let of_check = is_of_check.then(|| line_of_check(detail, &grounds)).flatten();
         let diagnosis = task.grounds().diagnosis;
         let has_failed_check = grounds.diagnosis.is_some()
             || grounds.unmet.as_ref().is_some_and(|it| it.check_end().is_some());

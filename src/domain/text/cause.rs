@@ -81,6 +81,9 @@ pub(crate) fn is_out_of_memory(error: &str) -> bool {
 
 /// Why a check has failed. Test runners indent their errors, and may end with the tests that have passed.
 pub fn cause_of_check(output: &str) -> Option<String> {
+    if let Some(error) = collection_error(output) {
+        return Some(error);
+    }
     // The runner's own remarks follow the output.
     let is_relevant = |line: &&str| {
         !line.starts_with("leasehold: ") && (line.contains("fail") || !line.contains(" passed"))
@@ -102,6 +105,13 @@ pub fn cause_of_check(output: &str) -> Option<String> {
             .filter(|_| found.trim_start().starts_with("at "))
             .map_or(found, |line| uncoloured(line.trim())),
     )
+}
+
+/// Why pytest could not import its tests. Its summary only lists their files.
+pub(crate) fn collection_error(output: &str) -> Option<String> {
+    let output = uncoloured(output);
+    let (errors, _) = output.rsplit_once(" during collection !")?;
+    errors.lines().rev().find_map(|line| line.strip_prefix("E   ")).map(|line| line.trim().into())
 }
 
 fn best_line(output: &str) -> Option<(Kind, String)> {

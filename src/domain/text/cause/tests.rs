@@ -156,6 +156,12 @@ fn the_cause_of_a_check_is_its_error_and_not_its_summary() {
             "1 failed, 2 passed in 0.1s\nleasehold: the check fails again\n",
             "1 failed, 2 passed in 0.1s",
         ),
+        (
+            "a.py:1: in <module>\n    import b\nE   ModuleNotFoundError: No module named 'b'\n\
+             === short test summary info ===\nERROR test_a.py\n\
+             !!! Interrupted: 1 error during collection !!!\n1 error in 0.1s\n",
+            "ModuleNotFoundError: No module named 'b'",
+        ),
         ("not ok 1 - sums\n  ---\n# fail 1\n# duration_ms 6.8\n", "not ok 1 - sums"),
         ("--- FAIL: TestSum (0.00s)\n    a_test.go:5: got 3\nFAIL\n", "--- FAIL: TestSum (0.00s)"),
     ] {
