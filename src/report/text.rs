@@ -172,15 +172,24 @@ impl Row {
                     ("merge", !task.is_merged() && !task.is_of_clone()),
                 ];
                 let verbs = verbs.into_iter().filter(|(_, applies)| *applies);
-                let commands = [review]
-                    .into_iter()
-                    .chain(verbs.map(|(verb, _)| format!("leasehold {verb} {name}")))
+                row.details.push(Detail::Command(harmless(&review)));
+                row.details
+                    .extend(how_to_resolve(task, result).map(|it| Detail::Whole(one_line(&it))));
+                let commands = verbs
+                    .map(|(verb, _)| format!("leasehold {verb} {name}"))
                     .chain(ways_from_clone(task, result, &name));
                 row.details.extend(commands.map(|command| Detail::Command(harmless(&command))));
             }
         }
         row
     }
+}
+
+/// What must precede another merge of a command's result. An agent resolves its own conflicts.
+fn how_to_resolve(task: &ReportedTask, result: &TaskResult) -> Option<String> {
+    let applies = task.title.is_none() && result.state == ResultState::Conflicting;
+    let tree = task.worktree.as_ref().filter(|tree| applies && !tree.is_of_clone)?;
+    Some(format!("Resolve the conflict on {} before you merge it.", tree.branch.as_ref()?))
 }
 
 /// The commands to advise instead of `leasehold merge` for a result from a worker's clone.

@@ -148,19 +148,20 @@ impl Merge<'_> {
             // The check may need the work, such as a new test.
             false => *base != work.base && fails(base)? && !fails(&work.base)?,
         };
-        // If the work alone fails too, no change to its merge can help.
-        if !is_innocent
-            && is_base_red
-            && !check.of.has_passed
-            && self.run_silently(check, &work.head)?.is_some()
-        {
+        let fails_alone = !is_innocent
+            && (*start == work.base
+                || !check.of.has_passed && self.run_silently(check, &work.head)?.is_some());
+        // If the base fails too, no change to the merge can help.
+        if fails_alone && is_base_red && !check.of.has_passed {
             return Ok(refusal(
                 candidate,
                 &format!("{why}, and also fails on {} without this task", request.base_branch),
             ));
         }
         let is_own = check.of.task_ids.contains(&request.task);
-        Ok(if !is_innocent {
+        Ok(if fails_alone {
+            Verdict::CheckFailed(format!("fails by itself ({why})"))
+        } else if !is_innocent {
             Verdict::CheckFailed(format!("fails together with {name} ({why})"))
         } else if !check.of.has_passed
             && let Some(names) = self.tree.edited_scripts(

@@ -67,6 +67,19 @@ fn each_merge_runs_the_distinct_checks_of_all_that_the_branch_holds() {
 }
 
 #[test]
+fn work_that_fails_alone_is_not_said_to_fail_with_other_work() {
+    in_repo(|repo| {
+        repo.add("broken", &["--check", "test ! -e bad"], "touch bad");
+        for other in ["true", "touch other"] {
+            repo.complete("other", &["--merge"], other);
+            repo.run(&["merge", "broken"]);
+            repo.work();
+            assert_has(repo.problem("broken"), "not merged: fails by itself (");
+        }
+    });
+}
+
+#[test]
 fn tasks_that_change_one_line_are_each_repaired_once() {
     in_repo_on_engines(|repo| {
         repo.repairs_with(&format!("test $KEY = secret && {KEEP_BOTH}"));

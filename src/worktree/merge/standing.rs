@@ -193,7 +193,14 @@ impl Repository {
         let mut others = BTreeSet::new();
         for entry in target.entries.iter().filter(|entry| entry.work.tree_id != work.tree_id) {
             if !self.changed(&entry.change[0], &entry.change[1], &[])?.is_disjoint(files) {
-                others.insert(&entry.work.name);
+                let Work { name, tree_id, task_id, .. } = &entry.work;
+                let mut all = target.entries.iter().map(|it| &it.work).chain([work]);
+                let is_shared = all.any(|it| it.name == *name && it.tree_id != *tree_id);
+                others.insert(if is_shared {
+                    format!("{name} ({task_id:.8})")
+                } else {
+                    name.clone()
+                });
             }
         }
         let others = listed(others).unwrap_or_else(|| target.base_branch.clone());
