@@ -30,7 +30,8 @@ pub use crate::store::meter::{Meter, Reading, Stage};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
     CASE_MARK, DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,
-    checks_directory, clash_by_case, git_command, has_uncommitted, included_files, lacks_packages,
+    checks_directory, clash_by_case, displaced_branch, git_command, has_uncommitted,
+    included_files, lacks_packages,
 };
 
 /// The parts of `process/os/` that the program uses.

@@ -9,13 +9,16 @@ use std::time::Duration;
 use super::Result;
 use super::git::Git;
 use super::tree::Tree;
-use crate::domain::worktree::{BranchPlace, Worktree};
+use crate::domain::worktree::{BranchPlace, Worktree, branch_stem};
 
 const PREFIX: &str = "leasehold";
 /// A file in a git directory. It says that the branches are copied to a disk that ignores case.
 pub const CASE_MARK: &str = "leasehold-ignores-case";
 /// A list must not wait for a dead mount.
 const LOCATE_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The commit of each branch, and whether it is checked out.
+type Branches = HashMap<String, (String, bool)>;
 
 /// A branch that this tree has created.
 struct Own {
@@ -74,25 +77,17 @@ impl Tree {
         let case_mark = fs::File::open(self.record.common_dir.join(CASE_MARK)).ok();
         let _ = case_mark.as_ref().map(fs::File::lock);
         let mut taken = branches(&git)?;
-        // git cannot have both the branch `leasehold` and branches below it.
-        let separator = if taken.contains_key(PREFIX) { '-' } else { '/' };
-        let stem = format!("{PREFIX}{separator}{}", self.record.stem);
+        let stem = first_name(&self.record.stem, &taken);
         let mut number = 0;
         let name = loop {
             number += 1;
-            let name = if number == 1 { stem.clone() } else { format!("{stem}-{number}") };
-            let (reference, folder) = (format!("refs/heads/{name}"), format!("{name}/"));
+            let name = numbered(&stem, number);
+            let reference = format!("refs/heads/{name}");
             match taken.get(&name) {
                 // A process died after it had created this one.
                 Some((tip, false)) if tip == commit && self.owns(&name)? => break name,
-                Some(_) => continue,
-                None if taken.keys().any(|other| other.starts_with(&folder)) => continue,
-                None if case_mark.is_some()
-                    && taken.keys().any(|other| clash_by_case(&name, other)) =>
-                {
-                    continue;
-                }
-                None => {}
+                _ if !is_free(&name, &taken, case_mark.is_some()) => continue,
+                _ => {}
             }
             let create =
                 ["update-ref", "--create-reflog", "-m", &self.marker(), &reference, commit, ""];
@@ -124,10 +119,7 @@ impl Tree {
         Ok(self.owns(&name)?.then_some(Own { name, tip, is_checked_out }))
     }
 
-    fn unrecorded_branch(
-        &self,
-        branches: &HashMap<String, (String, bool)>,
-    ) -> Result<Option<String>> {
+    fn unrecorded_branch(&self, branches: &Branches) -> Result<Option<String>> {
         for (name, (tip, _)) in branches {
             if *tip == self.record.head && name.contains(&self.record.stem) && self.owns(name)? {
                 return Ok(Some(name.clone()));
@@ -143,6 +135,39 @@ impl Tree {
     fn marker(&self) -> String {
         marker(&self.record.tree_id)
     }
+}
+
+/// The name that a tree tries first.
+fn first_name(stem: &str, taken: &Branches) -> String {
+    // git cannot have both the branch `leasehold` and branches below it.
+    let separator = if taken.contains_key(PREFIX) { '-' } else { '/' };
+    format!("{PREFIX}{separator}{stem}")
+}
+
+fn numbered(first: &str, number: u32) -> String {
+    if number == 1 { first.into() } else { format!("{first}-{number}") }
+}
+
+fn is_free(name: &str, taken: &Branches, ignores_case: bool) -> bool {
+    let folder = format!("{name}/");
+    !taken.keys().any(|other| {
+        other == name || other.starts_with(&folder) || ignores_case && clash_by_case(name, other)
+    })
+}
+
+/// If other work has the branch name that a new task would get, returns that name and the next free one. This blocks.
+pub fn displaced_branch(directory: &str, name: &str, task_id: Option<&str>) -> Option<[String; 2]> {
+    let git = Git::at(directory).timeout(LOCATE_TIMEOUT);
+    let taken = branches(&git).ok().filter(|taken| !taken.is_empty())?;
+    let ignores_case = git.common_dir().ok()?.join(CASE_MARK).exists();
+    let first = first_name(&branch_stem(Some(name), ""), &taken);
+    // A worker may have created the task's own branch already, or even deleted it again.
+    let is_own = |name: &str| {
+        taken.contains_key(name) && task_id.is_some_and(|id| owns(&git, name, id).unwrap_or(true))
+    };
+    let mut names = (1..).map(|number| numbered(&first, number));
+    let next = names.find(|name| is_free(name, &taken, ignores_case) || is_own(name))?;
+    (next != first).then_some([first, next])
 }
 
 /// Whether two references would share a file or a directory that they spell differently, on a disk that ignores case.
@@ -182,8 +207,8 @@ pub(super) fn marker(tree_id: &str) -> String {
     format!("leasehold: task {tree_id}")
 }
 
-/// The branches whose names begin with `leasehold`, each with its commit and whether it is checked out.
-fn branches(git: &Git) -> Result<HashMap<String, (String, bool)>> {
+/// The branches whose names begin with `leasehold`.
+fn branches(git: &Git) -> Result<Branches> {
     let format = "--format=%(refname:lstrip=2) %(objectname) %(if)%(worktreepath)%(then)used%(end)";
     let patterns = [format!("refs/heads/{PREFIX}"), format!("refs/heads/{PREFIX}-*")];
     let listed = git.text(["for-each-ref", format, &patterns[0], &patterns[1]])?;

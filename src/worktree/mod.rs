@@ -44,7 +44,7 @@ mod untracked;
 use std::io;
 
 pub(crate) use branch::locate_branches;
-pub use branch::{CASE_MARK, clash_by_case};
+pub use branch::{CASE_MARK, clash_by_case, displaced_branch};
 pub(crate) use checkouts::checkouts_of;
 pub use diff::DiffRange;
 pub(crate) use diff::{RawDiff, committed_diff};

@@ -113,3 +113,27 @@ fn init_joins_the_projects_of_a_monorepo() {
         assert_eq!(repo.sh("grep ^check .leasehold.toml"), expected);
     });
 }
+
+#[test]
+fn a_command_with_a_worktree_warns_that_it_lacks_the_check_of_the_project() {
+    in_repo(|repo| {
+        repo.run(&["init", "--no-try", "--check", "test -e a"]);
+        let warning = "applies only to agents; to check this result, use --check ";
+        for route in [
+            &["add"][..],
+            &["add", "--dry-run"],
+            &["add", "--each", "n=1,2"],
+            &["schedule", "add", "nightly", "@yearly"],
+        ] {
+            let said = repo.says(0, &[route, &["--worktree", "--", "true"]].concat());
+            assert_has(said, &format!("{warning}'test -e a'"));
+        }
+        let below = repo.says(0, &["add", "--merge", "--cwd", "sub", "true"]);
+        assert_has(below, &format!("{warning}CMD"));
+        for quiet in [&["add"][..], &["add", "--worktree", "--check", "true"], &["agent", "claude"]]
+        {
+            let said = repo.says(0, &[quiet, &["true"]].concat());
+            assert!(!said.contains(warning), "{said}");
+        }
+    });
+}

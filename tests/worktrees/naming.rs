@@ -33,6 +33,46 @@ fn names_batches_and_patterns_mean_the_current_repository() {
 }
 
 #[test]
+fn a_new_task_warns_if_the_branch_of_its_name_holds_other_work() {
+    in_repo(|repo| {
+        let add = |options: &[&str]| {
+            repo.says(0, &[&["add", "--worktree", "-n"], options, &["date +%N >f; false"]].concat())
+        };
+        let (fix, todo) = (["fix", "--key", "k"], ["todo", "--each", "n=1"]);
+        assert!(!(add(&fix) + &add(&todo)).contains("other work"));
+        repo.work();
+        assert!(!add(&fix).contains("other work"), "the branch is the task's own");
+        let warning = "leasehold/fix holds other work, so the branch of fix will be leasehold/fix-";
+        assert_has(repo.says(0, &["retry", "fix"]), &format!("{warning}2"));
+        repo.work();
+        assert_has(add(&["fix"]), &format!("{warning}3"));
+        repo.work();
+        assert_eq!(repo.show("fix")["worktree"]["branch"], "leasehold/fix-3");
+        assert_has(repo.says(0, &["agent", "claude", "-n", "fix", "true"]), warning);
+        let line = format!(
+            r#"{{"agent":"claude","prompt":"true","name":"fix","cwd":{:?},"worktree":true}}"#,
+            repo.root
+        );
+        std::fs::write(repo.bench.file("tasks"), line).unwrap();
+        let file = repo.bench.file("tasks").display().to_string();
+        assert_has(repo.says(0, &["submit", "--from", &file]), warning);
+        assert_has(add(&todo), "the branch of todo.1 will be leasehold/todo.1-2");
+        assert!(!add(&["fix", "--merge"]).contains("other work"), "it has the merged branch");
+    });
+}
+
+#[test]
+fn a_conflict_names_the_id_of_a_task_with_the_same_name() {
+    in_repo(|repo| {
+        let first = repo.complete("todo", &["--merge"], "echo 1 >a").task_id;
+        repo.complete("todo", &["--merge"], "echo 2 >a");
+        let problem = format!("not merged: conflicts with todo ({first:.8}) in a");
+        assert_eq!(repo.problem("todo"), problem);
+        assert_has(repo.run(&["report"]), "Resolve the conflict on leasehold/todo-2 before");
+    });
+}
+
+#[test]
 fn a_name_cancels_all_turns_and_an_id_one() {
     in_repo(|repo| {
         repo.run(&["agent", "claude", "-n", "job", "--each", "n=1", &gate("{n}")]);

@@ -70,7 +70,9 @@ pub(crate) fn warnings(task: &NewTask) -> Vec<String> {
 /// The same for a client of the server, with the doubts about its check.
 pub(crate) fn client_warnings(task: &NewTask) -> Vec<String> {
     let settings = &task.settings;
-    let is_unchecked = settings.access() >= Some(Access::Edit) && settings.contract.is_none();
+    let may_edit = settings.access() >= Some(Access::Edit)
+        || settings.agent.is_none() && settings.worktree.is_some();
+    let is_unchecked = may_edit && settings.contract.is_none();
     let file = settings
         .cwd
         .as_ref()

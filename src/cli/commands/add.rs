@@ -34,8 +34,8 @@ use crate::cli::output::dry_run;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::guesses;
 use crate::cli::output::queued::{
-    print_batch, print_id, say_base, say_merge, say_why_batch_waits, say_why_new_task_waits,
-    warn_of_repeats,
+    print_batch, print_id, say_base, say_check_and_merge, say_why_batch_waits,
+    say_why_new_task_waits, warn_of_repeats,
 };
 use crate::cli::output::tracker::Tracker;
 
@@ -202,7 +202,7 @@ impl QueueOptions {
         let task = self.prepared(task);
         task.clone().dry_run(config).await?;
         dry_run::print_task(&task)?;
-        say_merge(&task.settings);
+        say_check_and_merge(&task.settings);
         Ok(ExitCode::SUCCESS)
     }
 
@@ -222,7 +222,7 @@ impl QueueOptions {
                 return self.preview_append(url, config, &batch).await;
             }
             dry_run::print_batch(&batch)?;
-            say_merge(&batch.template.settings);
+            say_check_and_merge(&batch.template.settings);
             return Ok(ExitCode::SUCCESS);
         }
         let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;

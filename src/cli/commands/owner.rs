@@ -17,7 +17,7 @@ use crate::cli::args::store::StateOption;
 use crate::cli::args::submitter::{Admission, check, shell, this_directory, traced};
 use crate::cli::args::{agent_kinds, editor, environment, limits};
 use crate::cli::commands::agent;
-use crate::cli::config::project::ProjectFile;
+use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::output::failure::Failure;
 use crate::cli::web;
 use crate::server::{self, AgentRules, Answer, Owner, Problem, Settings};
@@ -131,7 +131,13 @@ impl CommandLine {
 }
 
 fn warnings(task: &NewTask) -> Vec<String> {
-    agent::warnings(task).into_iter().chain(preview::warnings(&task.settings)).collect()
+    let unused = ProjectFile::unused_check(&task.settings)
+        .map(|_| format!("the check in {NAME} applies only to agents, so this task has none"));
+    agent::warnings(task)
+        .into_iter()
+        .chain(preview::warnings(&task.settings))
+        .chain(unused)
+        .collect()
 }
 
 /// Resolves a relative directory, and chooses the shell of command lines.

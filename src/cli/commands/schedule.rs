@@ -30,7 +30,7 @@ use crate::cli::input::position::Position;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::{
-    NO_WORKER, print_id, say_merge, say_travel, warn_of_bill, warn_of_hosts,
+    NO_WORKER, print_id, say_check_and_merge, say_travel, warn_of_bill, warn_of_hosts,
 };
 use crate::cli::output::text::{self, Column};
 use crate::view::tasks::command_of_schedule;
@@ -327,7 +327,7 @@ impl Add {
         if task.settings.worktree.is_some() {
             say_travel(&queue, &task).await;
         }
-        say_merge(&task.settings);
+        say_check_and_merge(&task.settings);
         warn_of_bill(&queue, &task).await;
         warn_of_hosts(&queue, [&task.settings]).await;
         warnings.iter().chain(&warning).for_each(|warning| failure::say(warning));

@@ -25,6 +25,7 @@ use crate::cli::args::store::StateOption;
 use crate::cli::link::forwarded::{forwarded, on_laptop};
 use crate::cli::link::messages::digest;
 use crate::cli::output::failure::{self, Failure};
+use crate::view::merges::has_check;
 
 pub(crate) const NAME: &str = ".leasehold.toml";
 const KEYS: [&str; 7] =
@@ -127,6 +128,20 @@ impl ProjectFile {
     /// The file of a directory, if it has a setup command.
     pub(crate) fn with_setup(directory: &Path) -> Option<ProjectFile> {
         ProjectFile::find(directory).ok()?.filter(|it| it.file.settings.contains_key("setup"))
+    }
+
+    /// The project's check as an argument for `--check`, if this is a command with a worktree that has none.
+    pub(crate) fn unused_check(settings: &TaskSettings) -> Option<String> {
+        let applies =
+            settings.worktree.is_some() && settings.agent.is_none() && !has_check(settings);
+        let cwd = settings.cwd.as_ref().filter(|_| applies)?;
+        let project = ProjectFile::find(cwd.as_ref()).ok()??;
+        Some(match project.file.get(&["check"])? {
+            Value::String(line) if project.depth == 0 && !line.trim().contains('\n') => {
+                quoted(line.trim())
+            }
+            _ => "CMD".into(),
+        })
     }
 
     pub(crate) fn merges(&self) -> Result<bool, Failure> {
@@ -263,8 +278,7 @@ impl ProjectFile {
 
 /// Says once for each repository that the checks of its agents could be isolated.
 pub(crate) fn note_if_not_isolated(settings: &TaskSettings, state: &StateOption) {
-    let has_check = settings.contract.as_ref().is_some_and(|contract| contract.check.is_some());
-    let applies = has_check
+    let applies = has_check(settings)
         && settings.access() == Some(Access::Edit)
         && settings.options().isolate.is_none();
     let Some((cwd, state_dir)) =

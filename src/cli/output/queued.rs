@@ -12,7 +12,7 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
-use leasehold::internal::{SIZE, abridged, has_uncommitted, size_warnings};
+use leasehold::internal::{SIZE, abridged, displaced_branch, has_uncommitted, size_warnings};
 use leasehold::store::Run;
 use leasehold::types::Access;
 use leasehold::{NewTask, Queue, preview};
@@ -20,7 +20,7 @@ use leasehold::{NewTask, Queue, preview};
 use super::failure::{self, Failure};
 use super::out;
 use crate::cli::args::billing;
-use crate::cli::config::project::ProjectFile;
+use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::view::merges::{destination, has_check};
 
@@ -115,7 +115,8 @@ pub(crate) async fn say_base(queue: &Queue, id: &str, inputs: &[PathBuf]) {
         preview::warnings(&task.settings).iter().for_each(|warning| failure::warn(warning));
     }
     let NewTask { settings, .. } = task;
-    say_merge(&settings);
+    say_check_and_merge(&settings);
+    warn_of_branch(Some(id), &settings);
     let is_new = settings.reply_to().is_none();
     if let Some(base) =
         settings.worktree.as_ref().and_then(|it| it.base_task.as_ref()).filter(|_| is_new)
@@ -191,8 +192,30 @@ pub(crate) async fn say_travel(queue: &Queue, task: &NewTask) -> bool {
     travel.is_certain
 }
 
-/// Names the branch that a task will be merged into.
-pub(crate) fn say_merge(settings: &TaskSettings) {
+/// Warns if `git merge leasehold/NAME` would take other work than that of this new task. It has no id until it is stored.
+pub(crate) fn warn_of_branch(id: Option<&str>, settings: &TaskSettings) {
+    let is_taken_by_hand = settings.reply_to().is_none() && !settings.options().merge;
+    if settings.worktree.is_some()
+        && is_taken_by_hand
+        && let (Some(cwd), Some(name)) = (&settings.cwd, &settings.name)
+        && let Some([taken, next]) = displaced_branch(cwd, name, id)
+    {
+        failure::warn(&format!("{taken} holds other work, so the branch of {name} will be {next}"));
+    }
+}
+
+/// Warns if a command with a worktree lacks the check that the project's agents get.
+pub(crate) fn warn_of_no_check(settings: &TaskSettings) {
+    if let Some(check) = ProjectFile::unused_check(settings) {
+        failure::warn(&format!(
+            "the check in {NAME} applies only to agents; to check this result, use --check {check}"
+        ));
+    }
+}
+
+/// Warns of a missing check, and names the branch that a task will be merged into.
+pub(crate) fn say_check_and_merge(settings: &TaskSettings) {
+    warn_of_no_check(settings);
     if let Some(branch) = destination(settings) {
         let check = if has_check(settings) {
             " if the checks pass"

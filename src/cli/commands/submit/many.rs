@@ -33,7 +33,9 @@ use crate::cli::args::{agent_kinds, environment};
 use crate::cli::config::project::ProjectFile;
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::{say_merge, warn_of_bill, warn_of_hosts};
+use crate::cli::output::queued::{
+    say_check_and_merge, warn_of_bill, warn_of_branch, warn_of_hosts, warn_of_no_check,
+};
 use crate::cli::output::tracker::Tracker;
 
 /// At most this many tasks are read before they are stored,
@@ -96,6 +98,7 @@ impl FromOptions {
             queue: None,
             hosts: HashSet::new(),
             kinds: HashSet::new(),
+            tree_kinds: HashSet::new(),
             has_held: false,
         };
         match atomic {
@@ -166,6 +169,8 @@ struct Many<'a> {
     hosts: HashSet<String>,
     /// The kinds that were checked for a bill.
     kinds: HashSet<String>,
+    /// The kinds of which a task with a worktree was checked.
+    tree_kinds: HashSet<String>,
     /// Whether the user has been told how to release held tasks.
     has_held: bool,
 }
@@ -250,6 +255,15 @@ impl Many<'_> {
         let placed = place_agents(queue, tasks)?;
         for task in tasks.iter().filter(|task| self.kinds.insert(task.app.action_kind.clone())) {
             warn_of_bill(queue, task).await;
+        }
+        for task in tasks.iter().filter(|task| task.settings.worktree.is_some()) {
+            if self.tree_kinds.insert(task.app.action_kind.clone()) {
+                warn_of_no_check(&task.settings);
+                // With a key, the existing branch may be that of this very task.
+                if task.app.idempotency_key.is_none() {
+                    warn_of_branch(None, &task.settings);
+                }
+            }
         }
         Ok((queue, placed))
     }
@@ -451,7 +465,7 @@ fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, F
             task.settings.network() == Network::Off,
             task.settings.options().merge,
         )) {
-            say_merge(&task.settings);
+            say_check_and_merge(&task.settings);
             let doubts = preview::warnings(&task.settings)
                 .into_iter()
                 .map(|doubt| format!("warning: {doubt}"));
