@@ -89,11 +89,13 @@ pub fn cause_of_check(output: &str) -> Option<String> {
         !line.starts_with("leasehold: ") && (line.contains("fail") || !line.contains(" passed"))
     };
     let lines = Vec::from_iter(output.lines().filter(is_relevant));
-    // TAP and Go end with a summary that names no test.
-    let mut trimmed = lines.iter().map(|line| line.trim());
-    if let Some(test) =
-        trimmed.rfind(|line| line.starts_with("not ok ") || line.starts_with("--- FAIL: "))
-    {
+    // TAP, Go and pytest end with a summary that names no test.
+    let names_test = |line: &&str| {
+        line.starts_with("not ok ")
+            || line.starts_with("--- FAIL: ")
+            || line.starts_with("FAILED ") && line.contains("::")
+    };
+    if let Some(test) = lines.iter().map(|line| line.trim()).rfind(names_test) {
         return Some(uncoloured(test));
     }
     let found = cause(&lines.join("\n"), 1)?;

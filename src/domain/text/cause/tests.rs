@@ -162,6 +162,10 @@ fn the_cause_of_a_check_is_its_error_and_not_its_summary() {
              !!! Interrupted: 1 error during collection !!!\n1 error in 0.1s\n",
             "ModuleNotFoundError: No module named 'b'",
         ),
+        (
+            "FAILED test_a.py::test_sum - assert 3 == 4\n=== 1 failed, 2 passed in 0.1s ===\n",
+            "FAILED test_a.py::test_sum - assert 3 == 4",
+        ),
         ("not ok 1 - sums\n  ---\n# fail 1\n# duration_ms 6.8\n", "not ok 1 - sums"),
         ("--- FAIL: TestSum (0.00s)\n    a_test.go:5: got 3\nFAIL\n", "--- FAIL: TestSum (0.00s)"),
     ] {
