@@ -58,6 +58,17 @@ fn the_setup_installs_a_new_dependency_for_the_check_a_reply_and_a_repair() {
 }
 
 #[test]
+fn checks_without_a_setup_get_that_of_merged_work() {
+    in_repo(|repo| {
+        node_project(repo);
+        repo.complete("before", &["--merge", "--check", CHECK], "touch x");
+        repo.complete("adds", &["--merge", "--setup", SETUP, "--check", CHECK], &adding("extra"));
+        repo.complete("after", &["--merge", "--check", CHECK], "touch y");
+        assert_eq!(repo.changes(MERGED), "M package.json A x A y");
+    });
+}
+
+#[test]
 fn a_tree_that_lacks_a_package_buys_no_run_and_a_merge_can_get_a_setup() {
     in_repo(|repo| {
         node_project(repo);

@@ -159,9 +159,18 @@ async fn checks(
     // Each with the erased variables that it lacks.
     let mut checks: Vec<(MergeCheck, Vec<String>)> = Vec::new();
     let mut has_isolated_work = false;
+    let mut held = Vec::new();
     for id in &candidate.held {
         let stored = services.read(|| find_settings(id.clone())).await;
-        let settings = stored.and_then(|stored| stored.settings.ok());
+        held.push((id, stored.and_then(|stored| stored.settings.ok())));
+    }
+    // A check without a setup needs the dependencies that other tasks add.
+    let others = held.iter().filter(|(id, _)| !candidate.unchecked.contains(id));
+    let others = others.filter_map(|(_, settings)| settings.as_ref());
+    let mut others = others.filter(|it| it.cwd == own.cwd && it.check_line().is_some()).rev();
+    let setup =
+        own.setup().or_else(|| others.find_map(TaskSettings::setup)).map(<[String]>::to_vec);
+    for (id, settings) in held {
         has_isolated_work |= settings.as_ref().is_some_and(|it| it.isolation() != Isolation::Off);
         if candidate.unchecked.contains(id) {
             continue;
@@ -179,11 +188,10 @@ async fn checks(
         if request.has_new_check && *id == request.task {
             settings.contract.clone_from(&own.contract);
         }
-        // An earlier task's check needs the dependencies that this task adds.
         if let Some(tree) = &mut settings.worktree
             && (*id == request.task || tree.setup.is_none() && settings.cwd == own.cwd)
         {
-            tree.setup = own.setup().map(<[String]>::to_vec);
+            tree.setup.clone_from(&setup);
         }
         candidate.is_of_agent |= *id == request.task && settings.agent.is_some();
         candidate.is_unreviewed |= *id == request.task
