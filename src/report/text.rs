@@ -173,8 +173,7 @@ impl Row {
                 ];
                 let verbs = verbs.into_iter().filter(|(_, applies)| *applies);
                 row.details.push(Detail::Command(harmless(&review)));
-                row.details
-                    .extend(how_to_resolve(task, result).map(|it| Detail::Whole(one_line(&it))));
+                row.details.extend(before_merge(task, result, &name));
                 let commands = verbs
                     .map(|(verb, _)| format!("leasehold {verb} {name}"))
                     .chain(ways_from_clone(task, result, &name));
@@ -185,11 +184,23 @@ impl Row {
     }
 }
 
-/// What must precede another merge of a command's result. An agent resolves its own conflicts.
-fn how_to_resolve(task: &ReportedTask, result: &TaskResult) -> Option<String> {
-    let applies = task.title.is_none() && result.state == ResultState::Conflicting;
-    let tree = task.worktree.as_ref().filter(|tree| applies && !tree.is_of_clone)?;
-    Some(format!("Resolve the conflict on {} before you merge it.", tree.branch.as_ref()?))
+/// What to do first, if another merge would only fail in the same way.
+fn before_merge(task: &ReportedTask, result: &TaskResult, name: &str) -> Vec<Detail> {
+    let tree = task.worktree.as_ref().filter(|tree| !tree.is_of_clone && !task.is_merged());
+    let Some(branch) = tree.and_then(|tree| tree.branch.as_ref()) else { return Vec::new() };
+    let advice = |text: String| Detail::Whole(one_line(&text));
+    if result.repairs > 0 && !result.was_merged {
+        vec![
+            advice(format!(
+                "Another merge may pay for more repairs. Fix {branch} first, or reply."
+            )),
+            Detail::Command(harmless(&format!("leasehold reply {name} TEXT"))),
+        ]
+    } else if task.title.is_none() && result.state == ResultState::Conflicting {
+        vec![advice(format!("Resolve the conflict on {branch} before you merge it."))]
+    } else {
+        Vec::new()
+    }
 }
 
 /// The commands to advise instead of `leasehold merge` for a result from a worker's clone.

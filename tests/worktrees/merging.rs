@@ -97,6 +97,18 @@ fn tasks_that_change_one_line_are_each_repaired_once() {
 }
 
 #[test]
+fn a_merge_after_failed_repairs_warns_that_the_agent_may_run_again() {
+    in_repo(|repo| {
+        repo.repairs_with("true");
+        repo.add("first", &["--merge"], "echo 1 >a");
+        repo.merging_agent("t", &[], "echo 2 >a");
+        repo.work_in_order();
+        assert_has(repo.run(&["report"]), "$ leasehold reply t TEXT");
+        assert_has(repo.says(0, &["merge", "t"]), "t has had 2 repairs; if this merge fails too");
+    });
+}
+
+#[test]
 fn markers_reach_no_branch_and_a_reply_continues_the_last_repair() {
     in_repo(|repo| {
         repo.repairs_with(&format!(

@@ -14,6 +14,7 @@ use crate::domain::merge::{MergeRequest, ResultState};
 use crate::domain::redrive::NewTry;
 use crate::domain::spec::Spec;
 use crate::domain::status::Status;
+use crate::domain::words::plural;
 use crate::error::Error;
 use crate::report::phrases::attention_of;
 use crate::store::Run;
@@ -88,6 +89,9 @@ impl Queue {
                     if let Some(entry) = entry.filter(|_| discards && taken.is_none()) {
                         plan.report.warnings.extend(discard_warning(entry).await);
                     }
+                    plan.report
+                        .warnings
+                        .extend(entry.filter(|_| !discards).and_then(repair_warning));
                     seen.extend(entry.map(|entry| &entry.stored.work.tree_id));
                     plan.steps.push((one.task.label(), step));
                 }
@@ -262,6 +266,15 @@ impl Queue {
             entry.stored.last_merge.as_ref().filter(|it| it.state() != Some(Status::Completed));
         Ok(Step::Queue { request, task, failed: failed.map(|last| last.id.clone()) })
     }
+}
+
+/// Warns if the same work goes back to an agent whose repairs have failed.
+fn repair_warning(Entry { stored, standing, result }: &Entry) -> Option<String> {
+    let has_failed = result.problem.is_some() && !result.was_merged && result.repairs > 0;
+    (has_failed && !standing.is_extended).then(|| {
+        let (name, repairs) = (&stored.work.name, plural(result.repairs, "repair"));
+        format!("warning: {name} has had {repairs}; if this merge fails too, its agent runs again")
+    })
 }
 
 /// Names the other branches that keep the work.
