@@ -2,8 +2,11 @@
 
 use std::fs;
 
+use leasehold::client::Selection;
+use leasehold::{Error, Patch, Queue};
 use testkit::bench::{Bench, on_engines, on_sqlite};
 use testkit::gpus::{FAIL_ON_BAD_GPU, worker};
+use testkit::places::wait;
 use testkit::polling::{check, until};
 
 use crate::worker::support::{assert_says, done, until_logged_times};
@@ -98,6 +101,24 @@ fn an_edit_of_a_batch_fills_each_row() {
         done(bench, "lh retry s --status completed -- 'echo new{w} >>ran' && lh wait s");
         assert_eq!(bench.lines("ran")[3..], ["2:$(x)", "newit's", "newc", "new$(x)"]);
         bench.assert_consistent();
+    });
+}
+
+#[test]
+fn an_edit_warns_of_earlier_failures_although_tasks_complete_meanwhile() {
+    on_sqlite(|bench| {
+        done(bench, "lh add --name s --hold --each n=1..4 'test {n} != 1'; lh resume s.1");
+        ran(bench);
+        done(bench, "lh resume s.2 s.3");
+        let queue = Queue::open(&bench.place.url).unwrap();
+        let patch = Patch::from_json(r#"{"timeout": "1h"}"#).unwrap();
+        let work = |_: &mut _| {
+            ran(bench);
+            Ok::<_, Error>(())
+        };
+        let report = wait(queue.update_many_with(&Selection::of(["s"]), &patch, work)).unwrap();
+        assert_eq!(report.changed.len(), 1);
+        assert!(report.warnings.concat().contains("also when retried"), "{report:?}");
     });
 }
 

@@ -13,6 +13,7 @@ use crate::client::resources::Sizes;
 use crate::client::selection::Selected;
 use crate::client::validate::{Rechecks, Validator};
 use crate::client::{Draft, Queue, Selection};
+use crate::domain::batch::BatchCounts;
 use crate::domain::erased::Sort;
 use crate::domain::json;
 use crate::domain::settings::TaskSettings;
@@ -218,7 +219,9 @@ impl Queue {
                     + extended.count_in(id),
             );
             let is_lasting = patch.command.is_some() || patch.timeout.is_some();
-            if is_lasting && others > batch.counts.completed {
+            // Selected tasks may have completed meanwhile, so the total alone can hide the failures.
+            let BatchCounts { completed, failed, cancelled, skipped, .. } = batch.counts;
+            if is_lasting && (others > completed || failed + cancelled + skipped > 0) {
                 report.warnings.push(format!(
                     "the other tasks of {} keep their command and timeout, also when retried; `leasehold retry` takes --timeout, and a command after --",
                     batch.name
