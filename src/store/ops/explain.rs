@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use diesel::dsl::count_star;
 
-use super::batches::batch_names;
+use super::batches::{awaiting_cancel, batch_names};
 use super::claims::RUNNING_WITH_KEY;
 use super::dependencies::open_dependencies;
 use super::grouped;
@@ -166,8 +166,10 @@ fn beside_of(conn: &mut AnyConn, task_ids: &[String]) -> QueryResult<Vec<(String
         .select((dsl::task_id, dsl::wake_at, dsl::expires_at, dsl::cancel_requested_at))
         .filter(dsl::task_id.eq_any(task_ids))
         .load(conn)?;
+    let doomed = awaiting_cancel(conn, task_ids)?;
     let beside = |(id, wake_at, expires_at, cancel): Row| {
-        (id, Beside { wake_at, expires_at, is_cancel_requested: cancel.is_some() })
+        let is_cancel_requested = cancel.is_some() || doomed.contains(&id);
+        (id, Beside { wake_at, expires_at, is_cancel_requested })
     };
     Ok(rows.into_iter().map(beside).collect())
 }

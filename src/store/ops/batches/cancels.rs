@@ -2,6 +2,8 @@
 //!
 //! The first one marks the batch. No claim of its tasks succeeds from then on, and any worker cancels those that are still waiting.
 
+use std::collections::HashSet;
+
 use super::reading::has_status;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
@@ -9,6 +11,7 @@ use crate::domain::transition::{Principal, PrincipalType};
 use crate::store::engine::{AnyConn, on};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_batch_cancels::dsl;
+use crate::store::schema::{leasehold_batch_tasks as members, schedule_runs};
 
 /// Why a task with this status was cancelled on request.
 pub(in crate::store::ops) fn cancel_reason(status: Status) -> Reason {
@@ -37,6 +40,23 @@ pub(super) fn begun_cancel(conn: &mut AnyConn, id: &str) -> QueryResult<Option<P
         kind: PrincipalType::parse(&source).unwrap_or(PrincipalType::Operator),
         id,
     }))
+}
+
+/// Finds those of the tasks that are waiting in a marked batch.
+pub(in crate::store::ops) fn awaiting_cancel(
+    conn: &mut AnyConn,
+    task_ids: &[String],
+) -> QueryResult<HashSet<String>> {
+    let marked: Vec<String> = dsl::leasehold_batch_cancels.select(dsl::batch_id).load(conn)?;
+    if marked.is_empty() {
+        return Ok(HashSet::new());
+    }
+    let waiting = members::table
+        .inner_join(schedule_runs::table.on(schedule_runs::id.eq(members::task_id)))
+        .filter(members::task_id.eq_any(task_ids))
+        .filter(members::batch_id.eq_any(marked))
+        .filter(schedule_runs::status.eq_any(Status::WAITING.map(Status::as_str)));
+    Ok(waiting.select(members::task_id).load(conn)?.into_iter().collect())
 }
 
 /// Removes the mark, unless tasks are still waiting.

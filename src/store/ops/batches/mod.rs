@@ -12,7 +12,7 @@ mod similar;
 mod storing;
 
 pub(crate) use appending::AppendBatch;
-pub(super) use cancels::{begin_cancel, cancel_reason};
+pub(super) use cancels::{awaiting_cancel, begin_cancel, cancel_reason};
 pub(super) use conditions::{DUE, halted_limits};
 pub(crate) use ending::{EndBatch, ForgetBatches, HaltBatch, batch_notification, due_batches};
 pub(super) use ending::{
