@@ -8,6 +8,7 @@ pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::pacer::Pacer;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::resources::size_warnings;
+pub use crate::client::retry::base::has_red_base;
 pub use crate::client::review::{
     MergedCommit, MergedResult, MergedReview, Reviewed, drafts, last_turn, mark_reviewed,
     merged_branches, merged_review, range_of, reviewed, save_draft,

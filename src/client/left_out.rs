@@ -140,6 +140,8 @@ pub enum LeftOutReason {
     OtherRepository(String),
     /// It is a turn of work that the user has neither taken nor discarded.
     StillOpen,
+    /// It did not complete, but its work was merged since, or is in the merge queue.
+    Merged,
 }
 
 impl From<Error> for LeftOutReason {
@@ -197,6 +199,9 @@ impl fmt::Display for LeftOutReason {
             Self::OtherRepository(path) => write!(f, "queued in {path}; run the command there"),
             Self::StillOpen => {
                 f.write_str("still open; merge or discard the work, or remove it by name")
+            }
+            Self::Merged => {
+                f.write_str("its work is merged or being merged; name it to retry it anyway")
             }
             Self::Started => f.write_str("already running"),
             Self::Expired => {

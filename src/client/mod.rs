@@ -42,7 +42,7 @@ mod reconnect;
 mod reply;
 mod report;
 pub(crate) mod resources;
-mod retry;
+pub(crate) mod retry;
 pub(crate) mod review;
 mod schedules;
 mod search;

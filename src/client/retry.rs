@@ -1,6 +1,7 @@
 //! Retrying ended tasks.
 
-mod base;
+pub(crate) mod base;
+mod merged;
 mod resume;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -229,6 +230,7 @@ impl Queue {
     /// * A status or a pattern selects only the latest retry of a task. Completed tasks need [`Selection::status`].
     /// * A batch selects its failures, and the tasks that were cancelled because of failures. Others need a status too.
     /// * A batch or a pattern skips questions unless a status is given, since the agent would only ask again.
+    /// * A failure whose work was merged since is retried only by its id or name.
     /// * An unchanged task needs no allow-list here. The worker applies its own.
     ///
     /// # Errors
@@ -387,6 +389,7 @@ impl Queue {
                 matched.push(label);
             }
         }
+        Box::pin(self.skip_merged(&named, &mut matched, report)).await?;
         Ok((named, matched))
     }
 

@@ -111,9 +111,11 @@ fn a_task_builds_on_the_branch_of_its_base_task() {
 fn a_retry_keeps_its_old_base_with_a_warning_unless_that_is_updated() {
     in_repo(|repo| {
         repo.agent("t", &[], "cp a seen");
+        repo.add("command", &[], "true");
         assert!(!repo.says(0, &["retry", "t"]).contains("--update-base"));
         repo.work();
         repo.sh(&format!("echo mended >a; {COMMIT} -am mend; git switch -qc other HEAD^"));
+        assert_has(repo.says(0, &["retry", "command"]), "without the new commits of main");
         for (flags, seen) in [(&[][..], "a"), (&["--update-base"], "mended")] {
             let said = repo.says(0, &[&["retry", "t"], flags].concat());
             assert_eq!(said.contains("without the new commits of main"), flags.is_empty());

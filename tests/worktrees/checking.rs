@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use rustix::process::Signal;
 use testkit::polling::{check, until};
 
-use crate::worktrees::support::{MERGED, Repo, assert_has, gate, in_repo};
+use crate::worktrees::support::{COMMIT, MERGED, Repo, assert_has, gate, in_repo};
 
 impl Repo<'_> {
     fn count(&self, file: &str) -> usize {
@@ -171,6 +171,26 @@ fn a_red_base_buys_one_more_attempt_and_no_repair() {
             repo.agent("mends", &options, "touch x; test $LEASEHOLD_ATTEMPT = 1 || touch fixed"),
             ""
         );
+    });
+}
+
+#[test]
+fn a_batch_on_a_red_base_is_rescued_by_merges_and_a_retry_skips_those_rows() {
+    in_repo(|repo| {
+        let options = ["--each", "n=1..3", "--max-failures", "1", "--check", "test -e fixed"];
+        repo.queue_agent("t", &options, "touch {n}");
+        repo.work();
+        let advice = repo.says(1, &["wait", "t"]);
+        assert_has(&advice, "`leasehold merge t.1 t.2 t.3` checks that work again");
+        assert_has(&advice, "`leasehold retry t --update-base`");
+        repo.sh(&format!("touch fixed; git add .; {COMMIT} -m mend"));
+        repo.run(&["merge", "t.1"]);
+        repo.work();
+        repo.run(&["merge", "t.2"]);
+        assert_has(repo.says(0, &["retry", "t", "--update-base"]), "skipped t.1, t.2: its work is");
+        repo.work();
+        assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A 1 A 2", 4));
+        assert_has(repo.says(0, &["retry", "t.1"]), "the merged branch has t.1");
     });
 }
 

@@ -38,9 +38,10 @@ fn a_new_task_warns_if_the_branch_of_its_name_holds_other_work() {
         let add = |options: &[&str]| {
             repo.says(0, &[&["add", "--worktree", "-n"], options, &["date +%N >f; false"]].concat())
         };
-        let (fix, todo) = (["fix", "--key", "k"], ["todo", "--each", "n=1"]);
+        let (fix, todo) = (["fix", "--key", "k"], ["todo", "--each", "n=1,2"]);
         assert!(!(add(&fix) + &add(&todo)).contains("other work"));
         repo.work();
+        repo.run(&["discard", "todo.1"]);
         assert!(!add(&fix).contains("other work"), "the branch is the task's own");
         let warning = "leasehold/fix holds other work, so the branch of fix will be leasehold/fix-";
         assert_has(repo.says(0, &["retry", "fix"]), &format!("{warning}2"));
@@ -56,7 +57,7 @@ fn a_new_task_warns_if_the_branch_of_its_name_holds_other_work() {
         std::fs::write(repo.bench.file("tasks"), line).unwrap();
         let file = repo.bench.file("tasks").display().to_string();
         assert_has(repo.says(0, &["submit", "--from", &file]), warning);
-        assert_has(add(&todo), "the branch of todo.1 will be leasehold/todo.1-2");
+        assert_has(add(&todo), "the branch of todo.2 will be leasehold/todo.2-2");
         assert!(!add(&["fix", "--merge"]).contains("other work"), "it has the merged branch");
     });
 }

@@ -147,7 +147,7 @@ impl Add {
                 "hint: `leasehold agent {name} PROMPT` lets it edit files, resume after a crash and take replies"
             ));
         }
-        say_base(&queue, &id, &[]).await;
+        say_base(&queue, &[&id], &[]).await;
         say_why_new_task_waits(&queue, &id).await;
         self.queueing.finish(queue, &id).await
     }
@@ -242,7 +242,7 @@ impl QueueOptions {
         queue.release(snapshot).await;
         drop(tracker);
         let id = id.map_err(|error| labels.explain(error))?;
-        let first = print_batch(&queue, &id, since, self.follow).await?;
+        let ids = print_batch(&queue, &id, since, self.follow).await?;
         warn_of_repeats(&queue, &batch, &id).await;
         self.advise(&queue, &batch).await;
         if let Some(older) = older.filter(|older| older.id != id && !older.has_ended()) {
@@ -251,10 +251,10 @@ impl QueueOptions {
                 older.name, older.id
             ));
         }
-        if let Some(first) = first {
-            say_base(&queue, &first, &self.batch.files()).await;
+        if let Some(first) = ids.first() {
+            say_base(&queue, &ids, &self.batch.files()).await;
             let name = batch.template.settings.name.as_ref().unwrap_or(&id);
-            say_why_batch_waits(&queue, &first, name).await;
+            say_why_batch_waits(&queue, first, name).await;
         }
         self.finish(queue, &id).await
     }

@@ -472,7 +472,7 @@ async fn report(
         false => print_id(&queue, id).await?,
     }
     warnings.into_iter().for_each(|warning| failure::say(&warning));
-    say_base(&queue, id, &[]).await;
+    say_base(&queue, &[id], &[]).await;
     say_why_new_task_waits(&queue, id).await;
     if let Some(state) = follows {
         return follow::to_end(queue, id, state).await;

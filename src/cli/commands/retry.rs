@@ -22,7 +22,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::{
-    warn_of_branch, warn_of_hosts, warn_of_size, warn_of_stored_bill, warn_of_uncommitted,
+    warn_of_branches, warn_of_hosts, warn_of_size, warn_of_stored_bill, warn_of_uncommitted,
 };
 use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{batch, out};
@@ -142,9 +142,7 @@ impl Retry {
             warn_of_stored_bill(&queue, &task).await;
             warn_of_size(&queue, &task.id).await;
             warn_of_uncommitted();
-            if let Ok(stored) = queue.stored_task(&task).await {
-                warn_of_branch(Some(&task.id), &stored.settings);
-            }
+            warn_of_branches(&queue, report.retried.iter().map(|task| &*task.new_id)).await;
         }
         let code = selection::report("retried", &report.skipped, &report.left_out);
         if batches.is_empty() || (report.retried.is_empty() && !report.left_out.is_empty()) {

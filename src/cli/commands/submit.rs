@@ -163,7 +163,7 @@ impl Submit {
             ))
         })?;
         if has_worktree {
-            say_base(&queue, &id, &[]).await;
+            say_base(&queue, &[&id], &[]).await;
         }
         if may_wait || std::io::stderr().is_terminal() {
             say_why_new_task_waits(&queue, &id).await;

@@ -1,9 +1,10 @@
 //! The first failures of a batch, and the commands to type next.
 
-use leasehold::client::{BatchTask, Found};
+use leasehold::client::{BatchTask, Found, ResultState};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
+use leasehold::internal::has_red_base;
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
@@ -27,6 +28,8 @@ pub(crate) struct Failed {
     needs_reply: bool,
     #[serde(skip)]
     is_removed: bool,
+    #[serde(skip)]
+    has_red_base: bool,
 }
 
 impl Failed {
@@ -62,6 +65,7 @@ async fn described(queue: &Queue, places: Vec<BatchTask>) -> Result<Vec<Failed>,
         },
         needs_reply: tasks.iter().any(|task| task.id == place.task_id && task.needs_reply()),
         is_removed: !tasks.iter().any(|task| task.id == place.task_id),
+        has_red_base: tasks.iter().any(|task| task.id == place.task_id && has_red_base(task)),
         id: place.task_id,
     };
     Ok(places.into_iter().map(failed).collect())
@@ -107,8 +111,10 @@ pub(crate) async fn remedies(
             let list = format!("leasehold list {name} --status failed --status timed_out");
             commands.push((list, "lists all failures"));
         }
+        commands.extend(recheck_command(queue, failures).await);
+        let is_red = failures.iter().any(|task| task.has_red_base);
         commands.push((
-            format!("leasehold retry {name}"),
+            format!("leasehold retry {name}{}", if is_red { " --update-base" } else { "" }),
             match batch.is_halted {
                 true => "retries the failures, and the tasks that the halt cancelled",
                 false => "retries the failures",
@@ -142,6 +148,20 @@ pub(crate) async fn remedies(
         ));
     }
     commands
+}
+
+/// The command that rescues the work which has failed on a red base.
+async fn recheck_command(queue: &Queue, failures: &[Failed]) -> Option<(String, &'static str)> {
+    let mut names = Vec::new();
+    for Failed { id, name, .. } in failures.iter().filter(|task| task.has_red_base) {
+        let is_local = queue.worktree(id).await.ok()?.is_some_and(|tree| tree.remote.is_none());
+        let state = queue.task_result(id).await.ok()?.map(|result| result.state);
+        if is_local && matches!(state, Some(ResultState::Open | ResultState::Conflicting)) {
+            names.push(argument(queue, id, name).await);
+        }
+    }
+    let purpose = "checks that work again once the base passes, instead of paying for a retry";
+    (!names.is_empty()).then(|| (format!("leasehold merge {}", names.join(" ")), purpose))
 }
 
 /// Finds the dependency that caused the first cancellation, and returns it as a command-line argument.

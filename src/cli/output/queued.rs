@@ -25,6 +25,8 @@ use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::view::merges::{destination, has_check};
 
 pub(crate) const NO_WORKER: &str = "no worker is running: start one with `leasehold start`";
+/// How many new tasks are checked for a taken branch name. Each costs a call of git.
+const MAX_BRANCHES: u32 = 20;
 
 /// Prints the whole id for programs, and as much as is needed for people.
 pub(crate) async fn print_id(queue: &Queue, id: &str) -> Result<(), Failure> {
@@ -38,7 +40,7 @@ pub(crate) async fn print_id(queue: &Queue, id: &str) -> Result<(), Failure> {
     })
 }
 
-/// Prints the id of a batch for programs and its name for people, and reports its tasks. Returns the id of the first.
+/// Prints the id of a batch for programs and its name for people, and reports its tasks. Returns the first ids.
 ///
 /// Standard output is left to the tasks of a batch that is followed.
 pub(crate) async fn print_batch(
@@ -46,7 +48,7 @@ pub(crate) async fn print_batch(
     id: &str,
     since: f64,
     is_followed: bool,
-) -> Result<Option<String>, Failure> {
+) -> Result<Vec<String>, Failure> {
     let unwritten = |error: &dyn Display| {
         Failure::Refused(format!("the batch {id} is stored, but it cannot be reported: {error}"))
     };
@@ -65,8 +67,8 @@ pub(crate) async fn print_batch(
         false => format!("queued {tasks}"),
     });
     queue.chain_warning(&batch).await.iter().flatten().for_each(|warning| failure::warn(warning));
-    let first = queue.batch_tasks(&batch, &[], 0, 1).await.unwrap_or_default().pop();
-    Ok(first.map(|task| task.task_id))
+    let first = queue.batch_tasks(&batch, &[], 0, MAX_BRANCHES).await.unwrap_or_default();
+    Ok(first.into_iter().map(|task| task.task_id).collect())
 }
 
 pub(crate) async fn warn_of_repeats(queue: &Queue, batch: &NewBatch, id: &str) {
@@ -93,10 +95,11 @@ pub(crate) async fn warn_of_stored_bill(queue: &Queue, task: &Run) {
     }
 }
 
-/// Prints the base commit of a task's worktree on a terminal. Also warns about missing files and unexpected billing.
+/// Prints the base commit of new tasks' worktrees on a terminal. Also warns about missing files and unexpected billing.
 /// `inputs` are the files that the command has read, which need no commit.
-pub(crate) async fn say_base(queue: &Queue, id: &str, inputs: &[PathBuf]) {
+pub(crate) async fn say_base(queue: &Queue, ids: &[impl AsRef<str>], inputs: &[PathBuf]) {
     let queue = &abridged(queue);
+    let Some(id) = ids.first().map(AsRef::as_ref) else { return };
     let Ok(task) = queue.task(id).await else { return };
     warn_of_stored_bill(queue, &task).await;
     if let Some(this) = forwarded()
@@ -116,7 +119,7 @@ pub(crate) async fn say_base(queue: &Queue, id: &str, inputs: &[PathBuf]) {
     }
     let NewTask { settings, .. } = task;
     say_check_and_merge(&settings);
-    warn_of_branch(Some(id), &settings);
+    warn_of_branches(queue, ids.iter().map(AsRef::as_ref)).await;
     let is_new = settings.reply_to().is_none();
     if let Some(base) =
         settings.worktree.as_ref().and_then(|it| it.base_task.as_ref()).filter(|_| is_new)
@@ -192,16 +195,26 @@ pub(crate) async fn say_travel(queue: &Queue, task: &NewTask) -> bool {
     travel.is_certain
 }
 
-/// Warns if `git merge leasehold/NAME` would take other work than that of this new task. It has no id until it is stored.
-pub(crate) fn warn_of_branch(id: Option<&str>, settings: &TaskSettings) {
-    let is_taken_by_hand = settings.reply_to().is_none() && !settings.options().merge;
-    if settings.worktree.is_some()
-        && is_taken_by_hand
-        && let (Some(cwd), Some(name)) = (&settings.cwd, &settings.name)
-        && let Some([taken, next]) = displaced_branch(cwd, name, id)
-    {
-        failure::warn(&format!("{taken} holds other work, so the branch of {name} will be {next}"));
+/// Prints the first [`branch_warning`] of these stored tasks.
+pub(crate) async fn warn_of_branches(queue: &Queue, ids: impl Iterator<Item = &str>) {
+    let ids = ids.take(MAX_BRANCHES as usize).map(str::to_owned).collect();
+    for task in abridged(queue).tasks_by_id(ids).await.unwrap_or_default() {
+        if task.execution_target.as_deref() == Some(worktree::TARGET)
+            && let Ok(stored) = queue.stored_task(&task).await
+            && let Some(warning) = branch_warning(Some(&task.id), &stored.settings)
+        {
+            return failure::warn(&warning);
+        }
     }
+}
+
+/// Warns if `git merge leasehold/NAME` would take other work than that of a new task with a worktree. It has no id until it is
+/// stored.
+pub(crate) fn branch_warning(id: Option<&str>, settings: &TaskSettings) -> Option<String> {
+    let is_taken_by_hand = settings.reply_to().is_none() && !settings.options().merge;
+    let name = settings.name.as_ref().filter(|_| is_taken_by_hand)?;
+    let [taken, next] = displaced_branch(settings.cwd.as_ref()?, name, id)?;
+    Some(format!("{taken} holds other work, so the branch of {name} will be {next}"))
 }
 
 /// Warns if a command with a worktree lacks the check that the project's agents get.

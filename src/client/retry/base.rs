@@ -4,8 +4,11 @@ use std::collections::HashSet;
 
 use crate::client::worktrees::{Origins, with_origin};
 use crate::client::{NewTask, Queue};
+use crate::domain::diagnosis::Diagnosis;
+use crate::domain::merge;
 use crate::domain::worktree::Origin;
 use crate::error::Error;
+use crate::store::Run;
 
 /// Returns the task's origin, and a copy of the task that starts from the tip of that branch. `None` for replies and tasks with
 /// a base task, which start from other work.
@@ -31,12 +34,18 @@ impl Queue {
     }
 }
 
-/// Warns if an agent's retry lacks new commits of its base branch, which may contain the fix that it needs.
+/// Warns if a retry lacks new commits of its base branch, which may contain the fix that it needs.
 pub(super) async fn old_base_warning(task: &NewTask, origins: &mut Origins) -> Option<String> {
-    task.settings.agent.as_ref()?;
-    let (Origin { name, commit, .. }, new) = from_tip(task)?;
+    // A merge always takes in the new commits.
+    let (Origin { name, commit, .. }, new) =
+        from_tip(task).filter(|_| task.app.action_kind != merge::KIND)?;
     let tip = with_origin(new, origins).await.ok()?.settings.worktree?.origin?.commit;
     (tip != commit).then(|| format!(
         "warning: the retry starts from {commit:.7}, without the new commits of {name}; to include them, cancel it and retry with --update-base"
     ))
+}
+
+/// Whether the task's check has also failed without its work, as it will for a retry from the same commit.
+pub fn has_red_base(task: &Run) -> bool {
+    matches!(task.grounds().diagnosis, Some(Diagnosis::RedBase(_)))
 }

@@ -43,7 +43,8 @@ impl QueueOptions {
         if let Some(first) = added.first() {
             queue.chain_warning(&stored).await.iter().flatten().for_each(|it| failure::warn(it));
             self.advise(&queue, &batch).await;
-            say_base(&queue, &first.task_id, &self.batch.files()).await;
+            let ids = Vec::from_iter(added.iter().map(|task| &task.task_id));
+            say_base(&queue, &ids, &self.batch.files()).await;
             say_why_batch_waits(&queue, &first.task_id, &stored.name).await;
         }
         if before == 0 && appended.known.is_empty() {

@@ -34,7 +34,7 @@ use crate::cli::config::project::ProjectFile;
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::{
-    say_check_and_merge, warn_of_bill, warn_of_branch, warn_of_hosts, warn_of_no_check,
+    branch_warning, say_check_and_merge, warn_of_bill, warn_of_hosts, warn_of_no_check,
 };
 use crate::cli::output::tracker::Tracker;
 
@@ -261,7 +261,7 @@ impl Many<'_> {
                 warn_of_no_check(&task.settings);
                 // With a key, the existing branch may be that of this very task.
                 if task.app.idempotency_key.is_none() {
-                    warn_of_branch(None, &task.settings);
+                    branch_warning(None, &task.settings).iter().for_each(|it| failure::warn(it));
                 }
             }
         }
