@@ -15,6 +15,7 @@ use crate::process::{End, SpawnError, SpawnFault, TaskCommand};
 use crate::worktree::{Needs, Role, Tree, WorktreeError, view_in_place};
 
 /// How a check, or the setup before it, has failed.
+#[derive(Clone)]
 pub(super) struct Failure {
     pub why: String,
     pub end: CommandEnd,

@@ -34,7 +34,7 @@ impl Runner {
             line.as_ref().map(|_| self.repeat_setup(tree, wanted, until)).transpose()?.flatten();
         let inspection = self.inspect(tree, wanted, line.as_deref());
         let reviewed = tree.record.warnings.len();
-        if let Some(why) = setup_failure {
+        if let Some(why) = &setup_failure {
             // Then the agent gets the output of the setup. Otherwise the check decides.
             if let Some(packages) = tree.lacking(self.project.as_ref()).filter(|_| wanted.is_agent)
             {
@@ -42,9 +42,9 @@ impl Runner {
                 tree.record.diagnosis =
                     Some(Diagnosis::Missing { packages, has_setup: true, is_in_clone });
                 tree.save().map_err(|_| FAILED)?;
-                return self.fail_check(Unmet::Other(why));
+                return self.fail_check(Unmet::Other(why.clone()));
             }
-            say(&why);
+            say(why);
         }
         let base = &tree.bases().0[0];
         let without_ci =
@@ -74,6 +74,9 @@ impl Runner {
             }
         }
         let mut unmet = unmet?;
+        if let Some(why) = setup_failure.filter(|_| unmet.is_some()) {
+            say(&format!("before the check, {why}"));
+        }
         if let Some(failure) = &unmet {
             // An agent that waits for a reply is not retried.
             let needs_reply = outcome.turn.as_ref().is_some_and(|turn| turn.needs_reply);

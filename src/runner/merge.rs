@@ -189,16 +189,16 @@ impl Merge<'_> {
         unless_interrupted(self.runner.run_fresh(self.tree, &self.wanted.needs, check, commit)?)
     }
 
-    /// The same without its output. Returns why it has failed.
+    /// The same without its output.
     fn run_silently(
         &mut self,
         check: &ScriptCheck,
         commit: &str,
-    ) -> Result<Option<String>, Unready> {
+    ) -> Result<Option<Failure>, Unready> {
         let Merge { runner, tree, wanted } = self;
         let failure =
             runner.silently(|runner| runner.run_fresh(tree, &wanted.needs, check, commit))?;
-        Ok(unless_interrupted(failure)?.map(|failure| failure.why))
+        unless_interrupted(failure)
     }
 }
 

@@ -69,6 +69,26 @@ fn checks_without_a_setup_get_that_of_merged_work() {
 }
 
 #[test]
+fn an_outage_of_the_registry_drops_no_merged_work() {
+    in_repo(|repo| {
+        node_project(repo);
+        let options = ["--merge", "--setup", SETUP, "--check", CHECK];
+        repo.complete("adds", &options, &adding("extra"));
+        repo.sh("mv ~/install ~/down");
+        repo.complete("next", &["--merge"], "touch x");
+        assert_has(repo.problem("next"), "for adds, which is already merged");
+        assert_eq!(repo.changes(MERGED), "M package.json");
+        repo.add("more", &options, &adding("more"));
+        repo.work();
+        assert_has(repo.run(&["report"]), "before the check, the setup command failed");
+        repo.sh("mv ~/down ~/install");
+        repo.run(&["merge", "next"]);
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "M package.json A x");
+    });
+}
+
+#[test]
 fn a_tree_that_lacks_a_package_buys_no_run_and_a_merge_can_get_a_setup() {
     in_repo(|repo| {
         node_project(repo);

@@ -2,16 +2,17 @@
 
 use std::collections::HashMap;
 
-use super::{Merge, base_fails};
+use super::{Merge, base_fails, refusal};
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::{Candidate, Verdict};
+use crate::runner::checks::Failure;
 use crate::runner::say;
 use crate::runner::script::{ScriptCheck, line_of};
 use crate::runner::worktree::Unready;
 use crate::worktree::{Omitted, Replayed, Repository};
 
 /// Why a check has failed, by its index and the files that it saw.
-type Runs = HashMap<(usize, String), Option<String>>;
+type Runs = HashMap<(usize, String), Option<Failure>>;
 
 impl Merge<'_> {
     pub(super) fn start_afresh(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
@@ -31,14 +32,25 @@ impl Merge<'_> {
         loop {
             let steps = repository.replay(&target, &mut omitted)?;
             let due = |count: usize| due_checks(checks, &steps[..count], &omitted, own);
-            let Some((step, index, why)) = self.first_failure(&steps, &due, &mut runs)? else {
+            let Some((step, index, failure)) = self.first_failure(&steps, &due, &mut runs)? else {
                 let commit = steps.last().map(|last| last.commit.as_str());
                 return self.accept(candidate, !due(steps.len()).is_empty(), |tree, checked| {
                     tree.start_afresh(candidate, commit, checked, SystemClock.now())
                 });
             };
-            let (check, is_of_base) =
-                (&checks[index], self.run_once(index, base, base, &mut runs)?.is_some());
+            let (check, why) = (&checks[index], failure.why);
+            let name = step.work.as_ref().map_or(&step.key, |work| &work.name);
+            // The setup has worked on the old branch. If it fails there now, the machine or a registry is at fault.
+            if let Some(old) = candidate.old.as_ref().filter(|_| failure.is_of_setup)
+                && self.run_silently(check, old)?.is_some_and(|it| it.is_of_setup)
+            {
+                let why = format!(
+                    "{why} for {name}, which is already merged; if its registry was down, `leasehold merge {:.8}` tries again, or else discard {name}",
+                    request.task
+                );
+                return Ok(refusal(candidate, &why));
+            }
+            let is_of_base = self.run_once(index, base, base, &mut runs)?.is_some();
             if is_of_base && own == Some(index) && check.of.has_passed {
                 return Ok(base_fails(candidate, &why));
             }
@@ -50,10 +62,7 @@ impl Merge<'_> {
                 say(&format!("the check of {} replaces {}", request.name, check.of.check.name()));
                 omitted.checks.extend_from_slice(&check.of.task_ids);
             } else {
-                say(&format!(
-                    "leaving out {}: {why}",
-                    step.work.as_ref().map_or(&step.key, |work| &work.name)
-                ));
+                say(&format!("leaving out {name}: {why}"));
                 omitted.keys.push(step.key.clone());
             }
         }
@@ -65,7 +74,7 @@ impl Merge<'_> {
         steps: &'s [Replayed],
         due: &dyn Fn(usize) -> Vec<usize>,
         runs: &mut Runs,
-    ) -> Result<Option<(&'s Replayed, usize, String)>, Unready> {
+    ) -> Result<Option<(&'s Replayed, usize, Failure)>, Unready> {
         let mut failure = |count: usize| {
             for index in due(count) {
                 let step = &steps[count - 1];
@@ -87,7 +96,7 @@ impl Merge<'_> {
         commit: &str,
         files: &str,
         runs: &mut Runs,
-    ) -> Result<Option<String>, Unready> {
+    ) -> Result<Option<Failure>, Unready> {
         let (key, check) = ((index, files.to_owned()), &self.wanted.checks[index]);
         if let Some(known) = runs.get(&key) {
             return Ok(known.clone());
