@@ -345,6 +345,7 @@ fn uv_syncs_in_the_check_only_after_a_change_of_the_packaging() {
 #[test]
 fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
     in_repo(|repo| {
+        repo.sh("echo app==0.5 >requirements-docs.txt");
         python_project(repo, ".venv", PTH);
         node_project(repo);
         repo.sh("touch lib/dist/own.js lib/dist/results.csv node_modules/dep/index.js node_modules/dep/package.json; echo data/ >.git/info/exclude");
@@ -382,6 +383,7 @@ fn work_that_the_check_sees_and_the_branch_lacks_needs_attention() {
                 &undeclared("py-yaml"),
                 false,
             ),
+            ("cd .venv/lib/*/site-packages; mkdir app-3.dist-info", "", false),
             (&format!("{pip}; echo import os, yaml >x.py"), &undeclared("py-yaml"), false),
             (
                 &format!("{pip}; echo import yaml >x.py; echo Py_YAML==1 >requirements.txt"),

@@ -4,7 +4,9 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::requirements::{distribution_of, is_installed, is_manifest, name_of, requirements};
+use super::requirements::{
+    distribution_of, is_installed, is_manifest, name_of, project_name, requirements,
+};
 use crate::worktree::project::listing::Work;
 use crate::worktree::project::{Project, files};
 
@@ -28,6 +30,10 @@ pub(super) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
             .filter_map(|line| line.split(['/', '.']).next())
             .any(|module| imported.contains(module))
     };
+    // A setup command installs these, and the requirements of their docs may pin an old release.
+    let manifests = work.tree.tracked.iter().filter(|file| is_manifest(file));
+    let own_packages: BTreeSet<String> =
+        manifests.filter_map(|file| project_name(work.tree.root.join(file).parent()?)).collect();
     let mut names = BTreeSet::new();
     for env in &project.pythons {
         let users: Vec<PathBuf> = env.sites.iter().flat_map(|site| files::children(site)).collect();
@@ -37,7 +43,8 @@ pub(super) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
         for (entry, is_new) in
             own.map(|entry| (entry, true)).chain(users.into_iter().map(|entry| (entry, false)))
         {
-            let Some((name, version)) = distribution_of(&entry) else { continue };
+            let foreign = distribution_of(&entry).filter(|(name, _)| !own_packages.contains(name));
+            let Some((name, version)) = foreign else { continue };
             let is_plugin = || {
                 is_new
                     && !TOOLS.contains(&&*name)
