@@ -167,6 +167,9 @@ impl Findings {
     }
 
     fn queued(&mut self, view: &View, around: &Surroundings) {
+        if view.is_cancel_requested {
+            self.block("cancel", "its cancellation was requested".into(), "cancel requested");
+        }
         self.others(view);
         self.pauses(view, around);
         self.host(view, around);
@@ -203,9 +206,6 @@ impl Findings {
         if let Some(at) = view.expires_at {
             let what = format!("it is skipped if it is not started {}", moment(at, around.now));
             self.block_if(at <= around.now, "expiry", what, "expired");
-        }
-        if view.is_cancel_requested {
-            self.block("cancel", "its cancellation was requested".into(), "cancel requested");
         }
     }
 

@@ -107,6 +107,6 @@ fn a_stopped_cancel_has_counted_its_transactions_and_the_same_call_finishes_it()
     assert_eq!((seen.stored, seen.passed, seen.total, seen.open_writes), (2500, 2500, 2510, 0));
     assert!(seen.advice.unwrap().contains("will not start"));
     let left = wait(queue.select(&Selection::all().status(Status::Queued))).unwrap();
-    assert!(wait(queue.why(&left[0].id)).unwrap().iter().any(|it| it.check == "cancel"));
+    assert_eq!(wait(queue.why(&left[0].id)).unwrap()[0].check, "cancel");
     assert_eq!(wait(queue.cancel_many(&sweep, &by)).unwrap().cancelled.len(), 10);
 }
