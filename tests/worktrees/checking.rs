@@ -190,7 +190,14 @@ fn a_batch_on_a_red_base_is_rescued_by_merges_and_a_retry_skips_those_rows() {
         assert_has(repo.says(0, &["retry", "t", "--update-base"]), "skipped t.1, t.2: its work is");
         repo.work();
         assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A 1 A 2", 4));
+        let shown = repo.run(&["show", "t"]);
+        assert!(
+            shown.contains("t.1 failed, but was merged") && !shown.contains("retry"),
+            "{shown}"
+        );
         assert_has(repo.says(0, &["retry", "t.1"]), "the merged branch has t.1");
+        repo.sh(&format!("git merge -q {MERGED}"));
+        assert_has(repo.says(0, &["retry", "t.2"]), "already has the work of t.2");
     });
 }
 

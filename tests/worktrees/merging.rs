@@ -101,10 +101,14 @@ fn a_merge_after_failed_repairs_warns_that_the_agent_may_run_again() {
     in_repo(|repo| {
         repo.repairs_with("true");
         repo.add("first", &["--merge"], "echo 1 >a");
-        repo.merging_agent("t", &[], "echo 2 >a");
+        repo.merging_agent("t", &["--each", "n=2"], "echo {n} >a");
         repo.work_in_order();
-        assert_has(repo.run(&["report"]), "$ leasehold reply t TEXT");
-        assert_has(repo.says(0, &["merge", "t"]), "t has had 2 repairs; if this merge fails too");
+        assert_has(repo.run(&["show", "t"]), "t.1: not merged: still conflicts with first");
+        assert_has(repo.run(&["report"]), "$ leasehold reply t.1 TEXT");
+        assert_has(
+            repo.says(0, &["merge", "t.1"]),
+            "t.1 has had 2 repairs; if this merge fails too",
+        );
     });
 }
 

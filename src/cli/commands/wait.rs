@@ -22,6 +22,7 @@ use self::branches::{Chosen, import_others, say_branches};
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{selection, tasks};
+use crate::cli::output::batch::merges_in_words;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::say_why_it_waits;
 use crate::cli::signals::interrupted;
@@ -288,16 +289,10 @@ async fn conclude(
 
 /// Reports where the last merges and repairs have left their tasks, failures first.
 async fn say_merges(queue: &Queue, merges: &[Run]) {
-    let mut merges: Vec<&Run> = merges.iter().filter(|merge| merge.has_ended()).collect();
+    let mut merges = Vec::from_iter(merges.iter().filter(|merge| merge.has_ended()).cloned());
     merges.sort_on(|merge| merge_code(merge) == 0);
     merges.truncate(MAX_REPORTED);
-    let ids: Vec<String> = merges.iter().map(|merge| merge.id.clone()).collect();
-    let names = queue.names(&ids).await.unwrap_or_default();
-    for merge in merges {
-        let problem = queue.task_result(&merge.id).await.ok().flatten().and_then(|it| it.problem);
-        let words = problem.or_else(|| outcome_of(merge)).unwrap_or_default();
-        failure::say(&format!("{}: {words}", names.get(&merge.id).unwrap_or(&merge.id)));
-    }
+    merges_in_words(queue, &merges).await.iter().for_each(|line| failure::say(line));
 }
 
 /// A task or a repair that no merge follows is unmerged.

@@ -30,6 +30,9 @@ pub(crate) struct Failed {
     is_removed: bool,
     #[serde(skip)]
     has_red_base: bool,
+    /// The merge status of its branch.
+    #[serde(skip)]
+    result: Option<ResultState>,
 }
 
 impl Failed {
@@ -38,12 +41,48 @@ impl Failed {
         if self.needs_reply {
             return format!("{} {}", self.name, self.reason);
         }
-        format!("{} {}: {}", self.name, self.status.replace('_', " "), self.reason)
+        let since = if self.is_merged() { ", but was merged since" } else { "" };
+        format!("{} {}{since}: {}", self.name, self.status.replace('_', " "), self.reason)
+    }
+
+    fn is_merged(&self) -> bool {
+        matches!(self.result, Some(ResultState::Merged | ResultState::Taken))
     }
 }
 
 pub(crate) async fn first_failures(queue: &Queue, batch: &Batch) -> Result<Vec<Failed>, Error> {
-    described(queue, queue.batch_tasks(batch, &FAILED, 0, MAX_FAILURES).await?).await
+    let mut failures =
+        described(queue, queue.batch_tasks(batch, &FAILED, 0, MAX_FAILURES).await?).await?;
+    for failure in &mut failures {
+        failure.result = queue.task_result(&failure.id).await?.map(|result| result.state);
+    }
+    Ok(failures)
+}
+
+/// Describes the first merges and repairs at which the merge queue has stopped, and counts all of them.
+pub(crate) async fn first_unmerged(
+    queue: &Queue,
+    batch: &Batch,
+) -> Result<(Vec<String>, usize), Error> {
+    let mut merges = queue.last_merges_of_batch(&batch.id).await?;
+    merges.retain(|last| {
+        last.has_ended() && !(last.is_merge() && last.state() == Some(Status::Completed))
+    });
+    let count = merges.len();
+    merges.truncate(MAX_FAILURES as usize);
+    Ok((merges_in_words(queue, &merges).await, count))
+}
+
+/// Says where each of these last merges and repairs has left its task.
+pub(crate) async fn merges_in_words(queue: &Queue, merges: &[Run]) -> Vec<String> {
+    let ids: Vec<String> = merges.iter().map(|merge| merge.id.clone()).collect();
+    let (names, mut lines) = (queue.names(&ids).await.unwrap_or_default(), Vec::new());
+    for merge in merges {
+        let problem = queue.task_result(&merge.id).await.ok().flatten().and_then(|it| it.problem);
+        let words = problem.or_else(|| outcome_of(merge)).unwrap_or_default();
+        lines.push(format!("{}: {words}", names.get(&merge.id).unwrap_or(&merge.id)));
+    }
+    lines
 }
 
 /// The first completed tasks that need attention.
@@ -66,6 +105,7 @@ async fn described(queue: &Queue, places: Vec<BatchTask>) -> Result<Vec<Failed>,
         needs_reply: tasks.iter().any(|task| task.id == place.task_id && task.needs_reply()),
         is_removed: !tasks.iter().any(|task| task.id == place.task_id),
         has_red_base: tasks.iter().any(|task| task.id == place.task_id && has_red_base(task)),
+        result: None,
         id: place.task_id,
     };
     Ok(places.into_iter().map(failed).collect())
@@ -102,9 +142,14 @@ pub(crate) async fn remedies(
         let task = argument(queue, &asking.id, &asking.name).await;
         commands.push((format!("leasehold reply {task} TEXT"), "answers its agent"));
     }
+    let is_settled = |task: &&Failed| task.is_removed || task.is_merged();
     let has_others =
-        batch.counts.failed > failures.iter().filter(|it| it.needs_reply || it.is_removed).count();
-    if let Some(first) = failures.iter().find(|task| !task.is_removed).filter(|_| has_others) {
+        batch.counts.failed > failures.iter().filter(|it| it.needs_reply || is_settled(it)).count();
+    let first = failures
+        .iter()
+        .find(|task| !is_settled(task))
+        .or(failures.iter().find(|task| !task.is_removed));
+    if let Some(first) = first.filter(|_| has_others) {
         let task = argument(queue, &first.id, &first.name).await;
         commands.push((format!("leasehold log {task}"), "shows the output of the first failure"));
         if batch.counts.failed > failures.len() {
@@ -153,10 +198,9 @@ pub(crate) async fn remedies(
 /// The command that rescues the work which has failed on a red base.
 async fn recheck_command(queue: &Queue, failures: &[Failed]) -> Option<(String, &'static str)> {
     let mut names = Vec::new();
-    for Failed { id, name, .. } in failures.iter().filter(|task| task.has_red_base) {
+    for Failed { id, name, result, .. } in failures.iter().filter(|task| task.has_red_base) {
         let is_local = queue.worktree(id).await.ok()?.is_some_and(|tree| tree.remote.is_none());
-        let state = queue.task_result(id).await.ok()?.map(|result| result.state);
-        if is_local && matches!(state, Some(ResultState::Open | ResultState::Conflicting)) {
+        if is_local && matches!(result, Some(ResultState::Open | ResultState::Conflicting)) {
             names.push(argument(queue, id, name).await);
         }
     }

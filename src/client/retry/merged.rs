@@ -12,14 +12,14 @@ use crate::error::Error;
 use crate::store::ops::last_merges;
 
 impl Queue {
-    /// Skips the matched failures that a merge has accepted since. Warns of the other tasks that are in the merged branch.
+    /// Skips the matched failures that a merge has accepted since. Warns of the other tasks whose work is merged.
     pub(super) async fn skip_merged(
         &self,
         named: &[TaskRef],
         matched: &mut Vec<TaskRef>,
         report: &mut RetryReport,
     ) -> Result<(), Error> {
-        let (mut skipped, mut held) = (HashSet::new(), Vec::new());
+        let (mut skipped, mut held, mut taken) = (HashSet::new(), Vec::new(), Vec::new());
         let chunks = named.chunks(CHUNK).map(|tasks| (tasks, true));
         for (tasks, is_named) in chunks.chain(matched.chunks(CHUNK).map(|tasks| (tasks, false))) {
             let merges =
@@ -39,12 +39,18 @@ impl Queue {
                     skipped.insert(task.id.clone());
                 } else if result.state == ResultState::Merged {
                     held.push(task.clone());
+                } else if result.state == ResultState::Taken {
+                    taken.push(task.clone());
                 }
             }
         }
         report.warnings.extend(TaskRef::list(&held).map(|names| {
             format!("warning: the merged branch has {names}; to replace that with the retry, discard the old result")
         }));
+        report.warnings.extend(
+            TaskRef::list(&taken)
+                .map(|names| format!("warning: the base branch already has the work of {names}")),
+        );
         let skipped = matched.extract_if(.., |task| skipped.contains(&task.id));
         report.skipped.extend(skipped.map(|task| LeftOut::new(task, LeftOutReason::Merged)));
         Ok(())

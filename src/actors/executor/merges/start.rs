@@ -126,8 +126,10 @@ pub(in crate::actors::executor) async fn plan(
     if candidate.request.accepted.is_none()
         && let Some(id) = merged_original(services, &candidate).await
     {
-        let why =
-            format!("it is a retry of task {}, which is merged; discard that first", short_id(&id));
+        let id = short_id(&id);
+        let why = format!(
+            "it is a retry of task {id}, which is merged; unless you want both, run `leasehold discard {id}` first"
+        );
         candidate.verdict = Some(Verdict::Refused(why));
     }
     let checks = match candidate.verdict {

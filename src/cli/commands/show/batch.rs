@@ -11,8 +11,8 @@ use serde::Serialize;
 use super::{block, chosen_limits, chosen_needs, lines, linked, notification};
 use crate::cli::commands::notifications::shown;
 use crate::cli::output::batch::{
-    BatchJson, Failed, argument, first_attention, first_failures, first_task, remedies,
-    results_command,
+    BatchJson, Failed, argument, first_attention, first_failures, first_task, first_unmerged,
+    remedies, results_command,
 };
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{out, text};
@@ -108,6 +108,7 @@ pub(super) async fn show(
     next.extend(remedies(queue, batch, &failures).await);
     let next: Vec<String> =
         next.iter().map(|(command, purpose)| harmless(&format!("`{command}` {purpose}"))).collect();
+    let (unmerged, unmerged_count) = first_unmerged(queue, batch).await?;
     let paragraphs = [
         facts,
         block(
@@ -115,6 +116,7 @@ pub(super) async fn show(
             Some(&first(in_words(&failures), batch.counts.failed)),
         ),
         block("attention", Some(&first(in_words(&attention), batch.counts.attention))),
+        block("not merged", Some(&first(unmerged, unmerged_count))),
         block("changed", Some(&first(changes.collect(), changed))),
         block("next", Some(&next.join("\n"))),
     ];
