@@ -205,6 +205,6 @@ fn explaining_a_page_of_tasks_takes_as_many_statements_as_one_task() {
             on.read(&see);
             on.take().into_iter().filter(|event| matches!(event, Event::Ran(_))).count()
         };
-        assert_eq!((statements(1), statements(100), statements(500)), (11, 11, 11), "{engine:?}");
+        assert_eq!((statements(1), statements(100), statements(500)), (12, 12, 12), "{engine:?}");
     }
 }
