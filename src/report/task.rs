@@ -154,8 +154,8 @@ impl ReportedTask {
         });
         let detail = task.error_detail.as_deref().unwrap_or_default();
         let output = output_of(detail, grounds.unmet.is_some(), MAX_OUTPUT_LINES);
-        // What follows an agent's turn is the output of its check. The output of a command has no such boundary, so only
-        // a test runner's error is taken for the check's.
+        // What follows an agent's turn is the output of its check. The output of a command has no such boundary, so we
+        // blame its check only for a pytest collection error.
         let is_of_check = facts.answer.is_some() || collection_error(detail).is_some();
         let of_check = is_of_check.then(|| line_of_check(detail, &grounds)).flatten();
         let diagnosis = task.grounds().diagnosis;

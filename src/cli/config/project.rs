@@ -130,7 +130,7 @@ impl ProjectFile {
         ProjectFile::find(directory).ok()?.filter(|it| it.file.settings.contains_key("setup"))
     }
 
-    /// The project's check as an argument for `--check`, if this is a command with a worktree that has none.
+    /// If a worktree command lacks the project's check, returns the `--check` value to suggest.
     pub(crate) fn unused_check(settings: &TaskSettings) -> Option<String> {
         let applies =
             settings.worktree.is_some() && settings.agent.is_none() && !has_check(settings);

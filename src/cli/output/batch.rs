@@ -59,7 +59,7 @@ pub(crate) async fn first_failures(queue: &Queue, batch: &Batch) -> Result<Vec<F
     Ok(failures)
 }
 
-/// Describes the first merges and repairs at which the merge queue has stopped, and counts all of them.
+/// Describes the first few results that the merge queue did not merge, and returns their total.
 pub(crate) async fn first_unmerged(
     queue: &Queue,
     batch: &Batch,
@@ -73,7 +73,7 @@ pub(crate) async fn first_unmerged(
     Ok((merges_in_words(queue, &merges).await, count))
 }
 
-/// Says where each of these last merges and repairs has left its task.
+/// One line for each merge or repair, with its name and outcome.
 pub(crate) async fn merges_in_words(queue: &Queue, merges: &[Run]) -> Vec<String> {
     let ids: Vec<String> = merges.iter().map(|merge| merge.id.clone()).collect();
     let (names, mut lines) = (queue.names(&ids).await.unwrap_or_default(), Vec::new());
@@ -195,7 +195,7 @@ pub(crate) async fn remedies(
     commands
 }
 
-/// The command that rescues the work which has failed on a red base.
+/// The `merge` command that rechecks the work of tasks that failed on a red base.
 async fn recheck_command(queue: &Queue, failures: &[Failed]) -> Option<(String, &'static str)> {
     let mut names = Vec::new();
     for Failed { id, name, result, .. } in failures.iter().filter(|task| task.has_red_base) {

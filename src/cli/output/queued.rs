@@ -25,7 +25,7 @@ use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::view::merges::{destination, has_check};
 
 pub(crate) const NO_WORKER: &str = "no worker is running: start one with `leasehold start`";
-/// How many new tasks are checked for a taken branch name. Each costs a call of git.
+/// How many new tasks are checked for a taken branch name. Each one runs git.
 const MAX_BRANCHES: u32 = 20;
 
 /// Prints the whole id for programs, and as much as is needed for people.
@@ -40,7 +40,7 @@ pub(crate) async fn print_id(queue: &Queue, id: &str) -> Result<(), Failure> {
     })
 }
 
-/// Prints the id of a batch for programs and its name for people, and reports its tasks. Returns the first ids.
+/// Prints the id of a batch for programs and its name for people, and reports its tasks. Returns its first few task ids.
 ///
 /// Standard output is left to the tasks of a batch that is followed.
 pub(crate) async fn print_batch(
@@ -208,8 +208,7 @@ pub(crate) async fn warn_of_branches(queue: &Queue, ids: impl Iterator<Item = &s
     }
 }
 
-/// Warns if `git merge leasehold/NAME` would take other work than that of a new task with a worktree. It has no id until it is
-/// stored.
+/// Warns if `leasehold/NAME` is taken, since merging it would bring in the wrong work. `id` is `None` before the task is stored.
 pub(crate) fn branch_warning(id: Option<&str>, settings: &TaskSettings) -> Option<String> {
     let is_taken_by_hand = settings.reply_to().is_none() && !settings.options().merge;
     let name = settings.name.as_ref().filter(|_| is_taken_by_hand)?;

@@ -12,7 +12,7 @@ use crate::error::Error;
 use crate::store::ops::last_merges;
 
 impl Queue {
-    /// Skips the matched failures that a merge has accepted since. Warns of the other tasks whose work is merged.
+    /// Skips failures that were merged later, unless the user named them. Warns if any other task is already merged.
     pub(super) async fn skip_merged(
         &self,
         named: &[TaskRef],

@@ -169,7 +169,7 @@ struct Many<'a> {
     hosts: HashSet<String>,
     /// The kinds that were checked for a bill.
     kinds: HashSet<String>,
-    /// The kinds of which a task with a worktree was checked.
+    /// Worktree warnings are printed once per kind. These kinds have had theirs.
     tree_kinds: HashSet<String>,
     /// Whether the user has been told how to release held tasks.
     has_held: bool,
@@ -259,7 +259,7 @@ impl Many<'_> {
         for task in tasks.iter().filter(|task| task.settings.worktree.is_some()) {
             if self.tree_kinds.insert(task.app.action_kind.clone()) {
                 warn_of_no_check(&task.settings);
-                // With a key, the existing branch may be that of this very task.
+                // A key may refer to an existing task, and then the branch is its own.
                 if task.app.idempotency_key.is_none() {
                     branch_warning(None, &task.settings).iter().for_each(|it| failure::warn(it));
                 }

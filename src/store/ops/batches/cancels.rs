@@ -42,7 +42,7 @@ pub(super) fn begun_cancel(conn: &mut AnyConn, id: &str) -> QueryResult<Option<P
     }))
 }
 
-/// Finds those of the tasks that are waiting in a marked batch.
+/// Returns the tasks that are still waiting in a batch that is being cancelled.
 pub(in crate::store::ops) fn awaiting_cancel(
     conn: &mut AnyConn,
     task_ids: &[String],

@@ -30,7 +30,7 @@ pub(super) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
             .filter_map(|line| line.split(['/', '.']).next())
             .any(|module| imported.contains(module))
     };
-    // A setup command installs these, and the requirements of their docs may pin an old release.
+    // The project is not its own dependency, even if its docs pin an old release of it.
     let manifests = work.tree.tracked.iter().filter(|file| is_manifest(file));
     let own_packages: BTreeSet<String> =
         manifests.filter_map(|file| project_name(work.tree.root.join(file).parent()?)).collect();
