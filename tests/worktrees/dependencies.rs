@@ -76,7 +76,7 @@ fn an_outage_of_the_registry_drops_no_merged_work() {
         repo.complete("adds", &options, &adding("extra"));
         repo.sh("mv ~/install ~/down");
         repo.complete("next", &["--merge"], "touch x");
-        assert_has(repo.problem("next"), "for adds, which is already merged");
+        assert_has(repo.problem("next"), "also for the work that is already merged");
         assert_eq!(repo.changes(MERGED), "M package.json");
         repo.add("more", &options, &adding("more"));
         repo.work();

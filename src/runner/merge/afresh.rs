@@ -39,13 +39,12 @@ impl Merge<'_> {
                 });
             };
             let (check, why) = (&checks[index], failure.why);
-            let name = step.work.as_ref().map_or(&step.key, |work| &work.name);
             // The setup has worked on the old branch. If it fails there now, the machine or a registry is at fault.
             if let Some(old) = candidate.old.as_ref().filter(|_| failure.is_of_setup)
                 && self.run_silently(check, old)?.is_some_and(|it| it.is_of_setup)
             {
                 let why = format!(
-                    "{why} for {name}, which is already merged; if its registry was down, `leasehold merge {:.8}` tries again, or else discard {name}",
+                    "{why}, also for the work that is already merged; if its registry was down, `leasehold merge {:.8}` tries again; otherwise discard the task that needs this setup",
                     request.task
                 );
                 return Ok(refusal(candidate, &why));
@@ -62,6 +61,7 @@ impl Merge<'_> {
                 say(&format!("the check of {} replaces {}", request.name, check.of.check.name()));
                 omitted.checks.extend_from_slice(&check.of.task_ids);
             } else {
+                let name = step.work.as_ref().map_or(&step.key, |work| &work.name);
                 say(&format!("leaving out {name}: {why}"));
                 omitted.keys.push(step.key.clone());
             }
