@@ -68,7 +68,12 @@ impl Merge<'_> {
                     self.tree.record.diagnosis = Some(diagnosis);
                 }
                 cause @ (Some(Diagnosis::RedBase(_)) | None) => {
-                    return self.blame(candidate, check, &failure.why, cause.is_some());
+                    let proven = candidate.old.as_ref().filter(|_| check.of.has_passed);
+                    let proven = proven.unwrap_or(&candidate.work.base);
+                    return match self.outage(candidate, check, &failure, proven)? {
+                        Some(verdict) => Ok(verdict),
+                        None => self.blame(candidate, check, &failure.why, cause.is_some()),
+                    };
                 }
                 Some(diagnosis) => {
                     return Ok(refusal(
@@ -124,6 +129,35 @@ impl Merge<'_> {
 
     fn experiment<'a>(&'a mut self, check: &'a ScriptCheck) -> Experiment<'a> {
         Experiment { runner: self.runner, tree: self.tree, needs: &self.wanted.needs, check }
+    }
+
+    /// Refuses the request if a setup now also fails on `proven`, a commit where it has worked. The machine or a registry is at fault then.
+    fn outage(
+        &mut self,
+        candidate: &Candidate,
+        check: &ScriptCheck,
+        failure: &Failure,
+        proven: &str,
+    ) -> Result<Option<Verdict>, Unready> {
+        if !failure.is_of_setup
+            || !self.run_silently(check, proven)?.is_some_and(|it| it.is_of_setup)
+        {
+            return Ok(None);
+        }
+        let (scope, otherwise) = match candidate.old.as_deref() == Some(proven) {
+            true => (
+                "for the work that is already merged",
+                "; otherwise discard the task that needs this setup",
+            ),
+            false => ("without this task", ""),
+        };
+        let request = &candidate.request;
+        let command = if request.is_revert { "discard" } else { "merge" };
+        let why = format!(
+            "{}, also {scope}; if its registry was down, `leasehold {command} {:.8}` tries again{otherwise}",
+            failure.why, request.task
+        );
+        Ok(Some(refusal(candidate, &why)))
     }
 
     /// Finds out whether a check also fails without the work. These extra runs happen only after a failure.

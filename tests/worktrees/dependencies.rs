@@ -89,6 +89,24 @@ fn an_outage_of_the_registry_drops_no_merged_work() {
 }
 
 #[test]
+fn a_setup_that_fails_everywhere_is_not_blamed_on_the_work() {
+    in_repo(|repo| {
+        let options = ["--setup", "test ! -e ~/down", "--check", "true"];
+        for (name, scope) in [("first", "without this task"), ("second", "for the work that is")] {
+            repo.agent(name, &options, &format!("touch {name}"));
+            repo.sh("touch ~/down");
+            repo.run(&["merge", name]);
+            repo.work();
+            assert_has(repo.problem(name), &format!(", also {scope}"));
+            repo.sh("rm ~/down");
+            repo.run(&["merge", name]);
+            repo.work();
+        }
+        assert_eq!((repo.changes(MERGED), repo.agent_runs()), ("A first A second".into(), 2));
+    });
+}
+
+#[test]
 fn a_tree_that_lacks_a_package_buys_no_run_and_a_merge_can_get_a_setup() {
     in_repo(|repo| {
         node_project(repo);

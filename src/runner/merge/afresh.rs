@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use super::{Merge, base_fails, refusal};
+use super::{Merge, base_fails};
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::{Candidate, Verdict};
 use crate::runner::checks::Failure;
@@ -38,17 +38,13 @@ impl Merge<'_> {
                     tree.start_afresh(candidate, commit, checked, SystemClock.now())
                 });
             };
-            let (check, why) = (&checks[index], failure.why);
-            // The setup has worked on the old branch. If it fails there now, the machine or a registry is at fault.
-            if let Some(old) = candidate.old.as_ref().filter(|_| failure.is_of_setup)
-                && self.run_silently(check, old)?.is_some_and(|it| it.is_of_setup)
+            let check = &checks[index];
+            if let Some(old) = &candidate.old
+                && let Some(verdict) = self.outage(candidate, check, &failure, old)?
             {
-                let why = format!(
-                    "{why}, also for the work that is already merged; if its registry was down, `leasehold merge {:.8}` tries again; otherwise discard the task that needs this setup",
-                    request.task
-                );
-                return Ok(refusal(candidate, &why));
+                return Ok(verdict);
             }
+            let why = failure.why;
             let is_of_base = self.run_once(index, base, base, &mut runs)?.is_some();
             if is_of_base && own == Some(index) && check.of.has_passed {
                 return Ok(base_fails(candidate, &why));
