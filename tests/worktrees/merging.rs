@@ -113,6 +113,19 @@ fn a_merge_after_failed_repairs_warns_that_the_agent_may_run_again() {
 }
 
 #[test]
+fn a_batch_says_that_its_unmerged_result_was_discarded() {
+    in_repo(|repo| {
+        repo.add("t", &["--merge", "--each", "n=1,2"], "echo {n} >a");
+        repo.work_in_order();
+        assert!(!repo.run(&["show", "t"]).contains("discarded"));
+        repo.run(&["discard", "t.2"]);
+        let line = "conflicts with t.1 in a; its result was discarded";
+        assert_has(repo.run(&["show", "t"]), line);
+        assert_has(exits(1, &mut repo.program(&["wait", "t"])).1, line);
+    });
+}
+
+#[test]
 fn markers_reach_no_branch_and_a_reply_continues_the_last_repair() {
     in_repo(|repo| {
         repo.repairs_with(&format!(

@@ -46,6 +46,15 @@ impl Entry {
     }
 }
 
+/// Whether the result that this task, merge or repair has worked on was discarded.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn is_discarded(queue: &Queue, task: &Run) -> Result<bool, Error> {
+    let results = queue.results_of(vec![queue.source_of(task).await?]).await?;
+    Ok(results.iter().any(|result| result.is_discarded))
+}
+
 impl Queue {
     /// Reads the merge status of a task's branch from git. Returns `None` if it has no branch, or its session is still working.
     ///

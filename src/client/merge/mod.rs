@@ -1,6 +1,6 @@
 //! Merging and discarding results on request.
 
-pub(super) mod inbox;
+pub(crate) mod inbox;
 mod plan;
 mod steps;
 mod target;
