@@ -88,10 +88,12 @@ fn a_setup_installs_over_the_users_copy_also_through_the_path_of_the_environment
 fn the_environment_of_poetry_is_found_by_the_path_of_the_checkout() {
     in_repo(|repo| {
         let hash = repo.sh("python3 -c 'import base64, hashlib, os; print(base64.urlsafe_b64encode(hashlib.sha256(os.getcwdb()).digest()).decode()[:8])'");
+        // An environment in which the tests run would take precedence.
+        let plain_python = r#"mkdir ~/bin; ln -s "$(realpath "$venv/bin/python")" ~/bin/python; echo 'PATH=~/bin:$PATH' >~/profile"#;
         python_project(
             repo,
             &format!("~/.cache/pypoetry/virtualenvs/app-{hash}-py3"),
-            &format!("{PTH}; rm ~/profile"),
+            &format!("{PTH}; {plain_python}"),
         );
         assert_eq!(repo.agent("t", &["--check", "$VIRTUAL_ENV/bin/show | grep new"], EDIT), "");
     });
