@@ -5,7 +5,7 @@ pub use crate::client::batches::{
 };
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::environment::SHELL_NAME;
-pub use crate::client::merge::inbox::is_discarded;
+pub use crate::client::merge::inbox::{is_completed_merge, is_discarded};
 pub use crate::client::pacer::Pacer;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::resources::size_warnings;

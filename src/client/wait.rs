@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::watch;
 
+use super::merge::inbox::is_completed_merge;
 use super::pacer::Pacer;
 use super::reconnect::Reconnecting;
 use super::selection::Selection;
@@ -132,11 +133,10 @@ pub struct Waited {
 impl Waited {
     /// Whether every task has completed, and so have their merges.
     pub fn is_success(&self) -> bool {
-        let has_completed = |task: &Run| task.status == Status::Completed.as_str();
         self.unfinished.is_empty()
             && self.removed.is_empty()
-            && self.ended.iter().all(has_completed)
-            && self.merges.iter().all(|last| last.is_merge() && has_completed(last))
+            && self.ended.iter().all(|task| task.status == Status::Completed.as_str())
+            && self.merges.iter().all(is_completed_merge)
     }
 }
 

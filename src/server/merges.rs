@@ -7,7 +7,7 @@ use leasehold::client::{MergeOptions, MergePlan, Selection, TaskResult};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::TARGET;
-use leasehold::internal::Sort;
+use leasehold::internal::{Sort, is_completed_merge};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
@@ -131,10 +131,9 @@ impl Web {
 
 /// The last merges, reverts and repairs that have not succeeded, the unfinished ones first.
 fn open(mut merges: Vec<Run>) -> Vec<Run> {
-    let has_completed = |task: &Run| task.state() == Some(Status::Completed);
-    merges.retain(|last| !(last.is_merge() && has_completed(last)));
+    merges.retain(|last| !is_completed_merge(last));
     // A task or a repair that no merge follows is unmerged.
-    for repair in merges.iter_mut().filter(|last| has_completed(last)) {
+    for repair in merges.iter_mut().filter(|last| last.state() == Some(Status::Completed)) {
         (repair.status, repair.exit_code) = (Status::Failed.to_string(), None);
     }
     merges.sort_on(Run::has_ended);

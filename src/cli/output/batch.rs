@@ -4,7 +4,7 @@ use leasehold::client::{BatchTask, Found, ResultState};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
-use leasehold::internal::{has_red_base, is_discarded};
+use leasehold::internal::{has_red_base, is_completed_merge, is_discarded};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
@@ -65,15 +65,10 @@ pub(crate) async fn first_unmerged(
     batch: &Batch,
 ) -> Result<(Vec<String>, usize), Error> {
     let mut merges = queue.last_merges_of_batch(&batch.id).await?;
-    merges.retain(|last| last.has_ended() && !has_succeeded(last));
+    merges.retain(|last| last.has_ended() && !is_completed_merge(last));
     let count = merges.len();
     merges.truncate(MAX_FAILURES as usize);
     Ok((merges_in_words(queue, &merges).await, count))
-}
-
-/// Whether this is a completed merge or revert. A completed repair has not merged anything.
-fn has_succeeded(last: &Run) -> bool {
-    last.is_merge() && last.state() == Some(Status::Completed)
 }
 
 /// One line for each merge or repair, with its name and outcome.
@@ -83,7 +78,7 @@ pub(crate) async fn merges_in_words(queue: &Queue, merges: &[Run]) -> Vec<String
     for merge in merges {
         let problem = queue.task_result(&merge.id).await.ok().flatten().and_then(|it| it.problem);
         let mut words = problem.or_else(|| outcome_of(merge)).unwrap_or_default();
-        if !has_succeeded(merge) && is_discarded(queue, merge).await.unwrap_or(false) {
+        if !is_completed_merge(merge) && is_discarded(queue, merge).await.unwrap_or(false) {
             words.push_str("; its result was discarded");
         }
         lines.push(format!("{}: {words}", names.get(&merge.id).unwrap_or(&merge.id)));

@@ -46,6 +46,11 @@ impl Entry {
     }
 }
 
+/// Whether this is a completed merge or revert. A completed repair has not merged anything.
+pub fn is_completed_merge(task: &Run) -> bool {
+    task.is_merge() && task.state() == Some(Status::Completed)
+}
+
 /// Whether the result that this task, merge or repair has worked on was discarded.
 ///
 /// # Errors
@@ -174,9 +179,7 @@ impl Queue {
             let problem = match (state, last) {
                 (ResultState::Open | ResultState::Conflicting, last)
                     if let Some(rest) = standing.rest.as_ref().and_then(listed)
-                        && last.is_none_or(|it| {
-                            it.is_merge() && it.state() == Some(Status::Completed)
-                        }) =>
+                        && last.is_none_or(is_completed_merge) =>
                 {
                     Some(format!(
                         "{} has some of its lines, and differs in {rest}; merge it again for the rest, or discard it if you have taken what you want",
@@ -211,8 +214,7 @@ impl Queue {
                 problem: problem.as_deref().map(masked),
                 has_revert: is_unwanted(&stored),
                 has_passed_merge: matches!(state, ResultState::Merged | ResultState::Taken)
-                    && last
-                        .is_some_and(|it| it.is_merge() && it.state() == Some(Status::Completed)),
+                    && last.is_some_and(is_completed_merge),
                 diagnosis: last.and_then(|last| last.grounds().diagnosis),
                 was_merged: standing.is_reverted
                     || standing.set_aside.is_some()
