@@ -74,8 +74,10 @@ impl Runner {
             }
         }
         let mut unmet = unmet?;
-        if let Some(why) = setup_failure.filter(|_| unmet.is_some()) {
-            say(&format!("before the check, {why}"));
+        match (setup_failure, &unmet, &files) {
+            (Some(why), Some(_), _) => say(&format!("before the check, {why}")),
+            (Some(_), None, Some(files)) => self.try_fresh_setup(tree, wanted, files)?,
+            _ => {}
         }
         if let Some(failure) = &unmet {
             // An agent that waits for a reply is not retried.
@@ -119,6 +121,30 @@ impl Runner {
             inspection.watch(self.project.as_ref(), wanted.is_editing)?;
         }
         Ok(inspection)
+    }
+
+    /// Warns if the setup also fails in a fresh tree of `files`. Otherwise it only cannot run twice.
+    fn try_fresh_setup(
+        &mut self,
+        tree: &mut Tree,
+        wanted: &ScriptTree,
+        files: &str,
+    ) -> Result<(), End> {
+        let Some(check) = self.script.check.clone() else { return Ok(()) };
+        let result = tree.with_twin(|twin| {
+            let commit = tree.draft_of(files)?;
+            self.silently(|runner| runner.run_fresh(twin, &wanted.needs, &check, &commit))
+        });
+        let warning = match result.map_err(Unready::from).flatten() {
+            Ok(Some(Failure { why, is_of_setup: true, .. })) => {
+                format!("with this work, {why}, also in a fresh worktree")
+            }
+            Ok(_) => return Ok(()),
+            Err(Unready::Stopped(end)) => return Err(end),
+            Err(_) => "with this work, the setup command failed".into(),
+        };
+        say(&warning);
+        tree.warn(vec![warning]).map_err(|_| FAILED)
     }
 
     /// Runs an agent's failed check again, on the tree object `files` and on the base. A problem with that leaves the failure as it is.

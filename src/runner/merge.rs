@@ -70,10 +70,15 @@ impl Merge<'_> {
                 cause @ (Some(Diagnosis::RedBase(_)) | None) => {
                     let proven = candidate.old.as_ref().filter(|_| check.of.has_passed);
                     let proven = proven.unwrap_or(&candidate.work.base);
-                    return match self.outage(candidate, check, &failure, proven)? {
-                        Some(verdict) => Ok(verdict),
-                        None => self.blame(candidate, check, &failure.why, cause.is_some()),
+                    if let Some(verdict) = self.outage(candidate, check, &failure, proven)? {
+                        return Ok(verdict);
+                    }
+                    // Only a new dependency may need the registry.
+                    let why = match failure.is_of_setup {
+                        true => format!("{}; {}", failure.why, outage_advice(candidate)),
+                        false => failure.why,
                     };
+                    return self.blame(candidate, check, &why, cause.is_some());
                 }
                 Some(diagnosis) => {
                     return Ok(refusal(
@@ -151,12 +156,7 @@ impl Merge<'_> {
             ),
             false => ("without this task", ""),
         };
-        let request = &candidate.request;
-        let command = if request.is_revert { "discard" } else { "merge" };
-        let why = format!(
-            "{}, also {scope}; if its registry was down, `leasehold {command} {:.8}` tries again{otherwise}",
-            failure.why, request.task
-        );
+        let why = format!("{}, also {scope}; {}{otherwise}", failure.why, outage_advice(candidate));
         Ok(Some(refusal(candidate, &why)))
     }
 
@@ -182,9 +182,11 @@ impl Merge<'_> {
             // The check may need the work, such as a new test.
             false => *base != work.base && fails(base)? && !fails(&work.base)?,
         };
+        let is_own = check.of.task_ids.contains(&request.task);
         let fails_alone = !is_innocent
             && (*start == work.base
-                || !check.of.has_passed && self.run_silently(check, &work.head)?.is_some());
+                || (is_own || !check.of.has_passed)
+                    && self.run_silently(check, &work.head)?.is_some());
         // If the base fails too, no change to the merge can help.
         if fails_alone && is_base_red && !check.of.has_passed {
             return Ok(refusal(
@@ -192,7 +194,6 @@ impl Merge<'_> {
                 &format!("{why}, and also fails on {} without this task", request.base_branch),
             ));
         }
-        let is_own = check.of.task_ids.contains(&request.task);
         Ok(if fails_alone {
             Verdict::CheckFailed(format!("fails by itself ({why})"))
         } else if !is_innocent {
@@ -245,6 +246,11 @@ fn unless_interrupted(failure: Option<Failure>) -> Result<Option<Failure>, Unrea
         }
         other => Ok(other),
     }
+}
+
+fn outage_advice(Candidate { request, .. }: &Candidate) -> String {
+    let command = if request.is_revert { "discard" } else { "merge" };
+    format!("if its registry was down, `leasehold {command} {:.8}` tries again", request.task)
 }
 
 fn base_fails(candidate: &Candidate, why: &str) -> Verdict {

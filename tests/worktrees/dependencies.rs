@@ -153,6 +153,33 @@ fn a_setup_that_cannot_run_twice_leaves_the_verdict_to_the_check() {
 }
 
 #[test]
+fn work_that_breaks_the_setup_gets_no_check_mark() {
+    in_repo(|repo| {
+        let options = ["--setup", "! grep -s broken requirements.txt", "--check", "true"];
+        let script = "echo '# broken' >requirements.txt";
+        repo.agent("agent", &options, script);
+        repo.add("command", &options, script);
+        repo.work();
+        for name in ["agent", "command"] {
+            assert_has(repo.attention(name), "with this work, the setup command failed");
+        }
+        assert_eq!(repo.agent_runs(), 1);
+    });
+}
+
+#[test]
+fn a_merge_whose_new_dependency_meets_an_outage_says_how_to_try_again() {
+    in_repo(|repo| {
+        node_project(repo);
+        repo.complete("adds", &["--setup", SETUP, "--check", CHECK], &adding("extra"));
+        repo.sh("mv ~/install ~/down");
+        repo.run(&["merge", "adds"]);
+        repo.work();
+        assert_has(repo.problem("adds"), "if its registry was down, `leasehold merge ");
+    });
+}
+
+#[test]
 fn a_copied_build_that_names_the_checkout_gives_no_check_mark() {
     in_repo(|repo| {
         repo.sh(&format!(

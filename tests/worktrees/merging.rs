@@ -69,9 +69,12 @@ fn each_merge_runs_the_distinct_checks_of_all_that_the_branch_holds() {
 #[test]
 fn work_that_fails_alone_is_not_said_to_fail_with_other_work() {
     in_repo(|repo| {
-        repo.add("broken", &["--check", "test ! -e bad"], "touch bad");
-        for other in ["true", "touch other"] {
-            repo.complete("other", &["--merge"], other);
+        let checked = ["--merge", "--check", "test ! -e bad"];
+        repo.add("broken", &checked[1..], "touch bad");
+        for (options, other) in
+            [(&checked[..1], "true"), (&checked[..1], "touch x"), (&checked, "touch y")]
+        {
+            repo.complete("other", options, other);
             repo.run(&["merge", "broken"]);
             repo.work();
             assert_has(repo.problem("broken"), "not merged: fails by itself (");
