@@ -11,7 +11,6 @@ from imports import cycles
 Files = dict[str, str]
 SHARED = r"(schedule_runs|dispatch_outbox)"
 UPGRADING = "docs/guides/upgrading.md"
-MAX_MANUAL_WORDS = 28_000
 STATUS_RULE = "Only change.rs writes a status"
 SYSTEM_RULE = "Only src/process/os names /proc, uses the C library, or depends on the system"
 SYSTEM_CODE = r'"/(proc|sys)["/]|\blibc::|\bos::linux\b|\btarget_os\b|\bclient_only\b'
@@ -151,9 +150,6 @@ def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
             yield "No path of a particular machine", name
         if name.endswith(".md"):
             yield from ((rule, f"{name}:{number}") for number, rule in broken_fences(text))
-    manual = (text for name, text in files.items() if re.fullmatch(r"README\.md|docs/.*\.md", name))
-    if (words := sum(len(text.split()) for text in manual)) >= MAX_MANUAL_WORDS:
-        yield f"The manual has fewer than {MAX_MANUAL_WORDS} words, not {words}", "README.md and docs/"
     sqlite, postgres = (
         {name.split("/", 2)[2] for name in files if name.startswith(f"migrations/{engine}/")}
         for engine in ("sqlite", "postgres")

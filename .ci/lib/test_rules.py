@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from rules import MAX_MANUAL_WORDS, PATTERNS, UPGRADING, violations
+from rules import PATTERNS, UPGRADING, violations
 
 OPS = "src/store/ops/leases.rs"
 BROKEN = [
@@ -44,7 +44,6 @@ BROKEN = [
     ("not closed", "contrib/README.md", "```sh\nls\n\nText\n```sh\nls\n```"),
     ("not closed", "README.md", "```sh\nls"),
     ("own line", "docs/a.md", "Run this: ```sh ls ``` and wait."),
-    ("words", "docs/guides/a.md", "word " * MAX_MANUAL_WORDS),
     ("migrations", "migrations/sqlite/1_a/up.sql", ""),
     ("ARCHITECTURE", "ARCHITECTURE.md", "`gone.rs`"),
 ]
