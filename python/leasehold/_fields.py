@@ -42,7 +42,7 @@ def parameters(each: Any) -> object:
         return {name: _column(f"each[{name!r}]", values) for name, values in each.items()}
     if not _is_list(each):
         raise _wrong_type("each", each, "a dict of iterables or an iterable of dicts")
-    rows = _bounded("each", each)
+    rows = [_without_empty_surplus(row) for row in _bounded("each", each)]
     for index, row in enumerate(rows):
         # `csv.DictReader` puts surplus cells under the key None, and gives missing ones the value None.
         if isinstance(row, Mapping) and None in row:
@@ -145,6 +145,19 @@ def _column(name: str, values: object) -> list[str]:
     if not _is_list(values):
         raise _wrong_type(name, values, "a list, a range or another iterable of values")
     return [_value(f"{name}[{index}]", value) for index, value in enumerate(_bounded(name, values))]
+
+
+def _without_empty_surplus(row: object) -> object:
+    """Drops the empty cells without a column name, which a comma at the end of a line of CSV leaves."""
+    if not isinstance(row, Mapping):
+        return row
+    return {column: value for column, value in row.items() if column not in (None, "") or not _is_blank(value)}
+
+
+def _is_blank(cells: object) -> bool:
+    if isinstance(cells, list):
+        return all(map(_is_blank, cells))
+    return cells is None or isinstance(cells, str) and not cells.strip()
 
 
 def _row(name: str, row: object) -> dict[str, str]:

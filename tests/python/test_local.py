@@ -266,9 +266,21 @@ class LocalTest(FreshHome):
             [task["batch"]["parameters"] for task in queue.list(batch=name)] for name in ("file", "rows", "grid")
         )
         self.assertEqual((same, grid), (file, [{"on": "true"}, {"on": ""}]))
-        for line, problem in (("1,Fix it, but quickly", "more cells"), ("1", "fewer cells")):
+        for line, problem in (("1,Fix it, but quickly", "more cells"), ("1,a,,b", "more cells"), ("1", "fewer cells")):
             ragged = csv.DictReader(["id,prompt", line])
             self.assertRaisesRegex(ValueError, problem, queue.submit_batch, ["echo", "{prompt}"], each=ragged)
+
+    def test_each_ignores_empty_surplus_cells_as_the_command_line_does(self) -> None:
+        queue = leasehold.local(start_worker=False)
+        for header in ("lr,seed", "lr,seed,", "lr,seed,,"):
+            lines = [header, "0.1,1,", "0.2,, ,", "0.3,3"]
+            Path("rows.csv").write_text("\n".join(lines))
+            cli("add", "--name", "file", "--each", "rows.csv", "--", "echo", "{lr}", "{seed}")
+            queue.submit_batch(["echo", "{lr}", "{seed}"], each=csv.DictReader(lines), name="reader")
+            queue.submit_batch(["echo", "{lr}", "{seed}"], each=list(csv.DictReader(lines)), name="list")
+            for name in ("file", "reader", "list"):
+                rows = sorted(tuple(task["batch"]["parameters"].values()) for task in queue.list(batch=name))
+                self.assertEqual(rows, [("0.1", "1"), ("0.2", ""), ("0.3", "3")], (header, name))
 
     def test_an_ended_batch_has_the_end_of_its_last_task_also_without_a_worker(self) -> None:
         queue = leasehold.local(start_worker=False)
