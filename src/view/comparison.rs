@@ -15,6 +15,8 @@ use super::results::{results_in_words, significant};
 use super::times::length;
 
 pub(crate) const INFERRED: &str = "inferred from an object near the end of the output";
+/// The short form of that, in the row of a table.
+pub(crate) const INFERRED_MARK: &str = "results inferred";
 
 /// How far the results of a row can be trusted.
 #[derive(Debug, Clone, Serialize, JsonSchema)]
@@ -66,7 +68,9 @@ pub(crate) fn change_in_words(changed: Option<&String>) -> Option<String> {
 pub(crate) fn note_on(row: &BatchTask) -> Option<String> {
     let earlier =
         earlier_of(row).map(|run| format!("results of the earlier run {}", short_id(&run.task_id)));
-    joined(change_in_words(row.compared().changed.as_ref()).into_iter().chain(earlier))
+    let inferred = row.compared().is_inferred.then(|| INFERRED_MARK.to_owned());
+    let changed = change_in_words(row.compared().changed.as_ref());
+    joined(changed.into_iter().chain(earlier).chain(inferred))
 }
 
 /// For the description of one task: whether its results are inferred, or which ones count instead.
@@ -77,7 +81,8 @@ pub(crate) fn origin_of_results(row: &BatchTask) -> Option<String> {
         short_id(&run.task_id),
         results_in_words(&run.results)
     );
-    joined([results].into_iter().chain(change_in_words(run.changed.as_ref())))
+    let inferred = run.is_inferred.then(|| INFERRED.to_owned());
+    joined([results].into_iter().chain(change_in_words(run.changed.as_ref())).chain(inferred))
 }
 
 fn joined(notes: impl Iterator<Item = String>) -> Option<String> {
@@ -145,6 +150,7 @@ pub(crate) fn columns_of(
             (it.replaced, "changed and listed separately"),
             (it.runs - it.count - it.failed - it.unfinished - it.replaced, "without results"),
             (it.earlier, "from before a rerun"),
+            (it.inferred, "inferred"),
         ];
         let counts = counts.into_iter().filter(|(count, _)| *count > 0);
         let counts = counts.map(|(count, what)| format!("{count} {what}"));

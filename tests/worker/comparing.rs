@@ -197,11 +197,43 @@ fn a_printed_result_is_inferred_or_searched_for() {
         assert_eq!(cells(bench, "lh list s doc", "acc,results_inferred"), "1,\n2,true\n,\n,\n");
         assert_says(bench, "lh list s --results", 0, "the results of 1 task were inferred");
         assert!(done(bench, "lh show s.2").contains("inferred"));
-        assert_eq!(cells(bench, "lh list alone --results", "acc,lr"), "2,9\n");
+        assert_eq!(
+            cells(bench, "lh list alone --results", "acc,lr,results_inferred"),
+            "2,9,true\n"
+        );
+        assert_eq!(json_of(bench, "lh list alone --results")[0]["results_inferred"], true);
+        let table = done(bench, "lh list s alone --results");
+        let marked = table.lines().filter(|line| line.ends_with("results inferred"));
+        let marked: Vec<_> = marked.filter_map(|line| line.split(' ').next()).collect();
+        assert_eq!(marked, ["s.2", "alone"], "{table}");
+        assert!(done(bench, "lh list s --over n").contains("1 failed; 1 inferred"));
         let list = r"lh list s alone --metric 'f1=f1: (\S+)' --sort=-f1";
         assert_eq!(cells(bench, list, "name,f1,acc"), "s.2,0.2,2\nalone,0.2,2\ns.3,0.3,\ns.1,,1\n");
         assert_says(bench, "lh list s --metric f1", 1, "give NAME=REGEX");
         assert_says(bench, &format!("{list} --state-dir empty"), 0, "not searched: 4 tasks");
+    });
+}
+
+#[test]
+fn an_inferred_result_never_stands_in_for_a_metric() {
+    on_engines(|bench| {
+        let script = r#"echo "{'loss': 0.2}"; [ $1 = 2 ] && echo diverged || echo "final: 0.5$1""#;
+        fs::write(bench.file("t.sh"), script).unwrap();
+        let add = r"lh add --metric 'loss=final: (\S+)'";
+        done(bench, &format!("{add} --name s --each n=1..3 -- sh t.sh {{n}}"));
+        done(bench, &format!("{add} --name alone -- sh t.sh 2"));
+        drain(bench);
+        let ranking = || cells(bench, "lh list s alone --sort=loss", "name,loss");
+        let expected = "s.1,0.51\ns.3,0.53\ns.2,\nalone,\n";
+        assert_eq!(ranking(), expected);
+
+        // What a worker of 0.9.0 has stored for that run.
+        let id = json_of(bench, "lh show s.2")["id"].as_str().unwrap().to_owned();
+        bench.place.raw().run(&format!(
+            r#"INSERT INTO leasehold_task_results (task_id, fields) VALUES ('{id}', '[{{"loss": 0.2}}]')"#
+        ));
+        assert_eq!(ranking(), expected);
+        assert_eq!(json_of(bench, "lh show s.2")["results"], json!({}));
     });
 }
 

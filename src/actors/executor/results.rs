@@ -78,6 +78,8 @@ pub(super) async fn collect(
             }
         }
     };
+    // A run that has not printed its metric has no result. Anything else in its log would be ranked against the others' metrics.
+    search.may_infer &= search.metrics.is_empty();
     // The last line of an agent is one of its events.
     search.reads_last_line &= !is_agent;
     // The last object of a failed task is usually its configuration or part of an error message.

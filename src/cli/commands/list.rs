@@ -68,8 +68,8 @@ pub(crate) struct List {
     /// Show the results of batches beside their parameters
     ///
     /// They are the fields of a task's --expect-json document, or else of its last line of output if that is a JSON object, and
-    /// the values of its --metric. Without those, the last object near the end of the output counts. A pattern selects all
-    /// batches with such a name. CSV and JSON have all digits.
+    /// the values of its --metric. If a task has no --metric and no such results, they are inferred from the last object near the
+    /// end of its output. A pattern selects all batches with such a name. CSV and JSON have all digits.
     #[arg(long, requires = "tasks", conflicts_with = "group")]
     results: bool,
     /// Sort by a result; -acc puts the largest first
@@ -148,6 +148,7 @@ struct Row {
     worktree: Option<Worktree>,
     place: Option<BatchTask>,
     results: Map,
+    is_inferred: bool,
 }
 
 const COLUMNS: &[Column<Row>] = &[
@@ -245,6 +246,7 @@ impl List {
             why: why.map(|why| masked(&why)),
             worktree: worktrees.remove(&task.id),
             results: compared.get(&task.id).map(|row| row.results.clone()).unwrap_or_default(),
+            is_inferred: compared.get(&task.id).is_some_and(|row| row.is_inferred),
             place: compared.remove(&task.id).filter(is_placed),
             task,
         };
@@ -470,6 +472,8 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.insert("results".into(), Value::Object(row.results.clone()));
         if let Some(place) = &row.place {
             columns.insert("batch".into(), Value::of(&PlaceJson::of(place))?);
+        } else if row.is_inferred {
+            columns.insert("results_inferred".into(), Value::Bool(true));
         }
         columns.extend(result.into_iter().filter(|(name, _)| COST.contains(&name.as_str())));
     }

@@ -9,6 +9,7 @@ use super::BatchTask;
 use crate::client::Queue;
 use crate::client::selection::matches;
 use crate::domain::batch::Batch;
+use crate::domain::capability::has_metric;
 use crate::domain::json::Map;
 use crate::domain::notation::abridged;
 use crate::domain::results::{Metric, ResultColumn, SortOrder, bounded, check_metrics};
@@ -131,11 +132,13 @@ impl Comparison {
         for (mut row, task) in Comparison::rows(queue, &ids).await?.into_iter().zip(tasks) {
             if !seen.contains(&row.batch_id) {
                 row.status = task.state();
+                let needs = task.required_capabilities.as_ref().map(|text| text.0.as_str());
                 // Workers collect results only in batches, but a baseline is often a single task.
                 if row.number == 0
                     && row.results.is_empty()
                     && row.status == Some(Status::Completed)
                     && task.action_kind == COMMAND
+                    && !has_metric(needs)
                     && let Some(fields) =
                         Box::pin(queue.last_object_in_log(&task.id, &self.state_dir)).await
                 {

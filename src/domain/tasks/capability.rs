@@ -115,6 +115,11 @@ pub fn are_permitted(needs: Option<&str>) -> bool {
     needs.is_some_and(|needs| needs.contains(PERMITTED))
 }
 
+/// Whether these stored tokens are those of a task with a `--metric`.
+pub(crate) fn has_metric(needs: Option<&str>) -> bool {
+    needs.is_some_and(|needs| needs.contains(&format!("\"{OPTION_PREFIX}metric\"")))
+}
+
 /// Whether these stored tokens include [`PAUSED`].
 pub(crate) fn is_paused(needs: Option<&str>) -> bool {
     needs.is_some_and(|needs| needs.contains(&format!("\"{PAUSED}\"")))

@@ -59,7 +59,9 @@ pub(super) fn caveats_in_words(Caveats { changed, results_inferred, earlier }: &
     notes.extend(change_in_words(changed.as_ref()));
     notes.extend(earlier.as_ref().map(|run| {
         let mark = if run.changed.is_some() { "changed " } else { "" };
-        format!("ranked by the {mark}earlier run {:.8}: {}", run.id, results_in_words(&run.results))
+        let origin = if run.results_inferred { " (inferred)" } else { "" };
+        let results = results_in_words(&run.results);
+        format!("ranked by the {mark}earlier run {:.8}{origin}: {results}", run.id)
     }));
     notes.iter().map(|note| format!(" | {:.400}", harmless(note))).collect()
 }

@@ -303,8 +303,7 @@ fn row(
                 td {
                     span.state { (task_mark(task)) (words(state_of(task))) }
                     @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
-                    @if let Some(note) = note_on(place) { small { (harmless(&note)) } }
-                    @if place.compared().is_inferred { small title=(INFERRED) { "results inferred" } }
+                    @if let Some(note) = note_on(place) { small title=[place.compared().is_inferred.then_some(INFERRED)] { (harmless(&note)) } }
                 }
             } @else {
                 th.soft scope="row" { (name) }

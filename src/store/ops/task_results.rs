@@ -4,6 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::batches::Member;
 use super::lineage::{last_completed, latest, lineages, retries_among};
+use crate::domain::capability::has_metric;
 use crate::domain::json::{self, Value};
 use crate::domain::results::TaskResults;
 use crate::domain::settings::TaskSettings;
@@ -13,7 +14,7 @@ use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_task_results::dsl;
-use crate::store::schema::{leasehold_batch_tasks, leasehold_tasks};
+use crate::store::schema::{leasehold_batch_tasks, leasehold_tasks, schedule_runs};
 use crate::store::sets::Ids;
 
 /// Replaces the results of a task. Without any, those of an earlier attempt go.
@@ -50,8 +51,33 @@ pub(crate) fn results_of(
             let Value::Object(fields) = value else { return None };
             Some((id, TaskResults { fields, is_inferred }))
         };
-        Ok(rows.into_iter().filter_map(parsed).collect())
+        let mut results = rows.into_iter().filter_map(parsed).collect();
+        drop_stand_ins_for_metrics(conn, &mut results)?;
+        Ok(results)
     })
+}
+
+/// Workers of 0.9.0 have also stored inferred results for tasks whose `--metric` did not match. Those do not count.
+fn drop_stand_ins_for_metrics(
+    conn: &mut AnyConn,
+    results: &mut HashMap<String, TaskResults>,
+) -> QueryResult<()> {
+    let inferred = results.iter().filter(|(_, results)| results.is_inferred);
+    let inferred: Vec<String> = inferred.map(|(id, _)| id.clone()).collect();
+    if inferred.is_empty() {
+        return Ok(());
+    }
+    let ids = Ids::new(conn, &inferred);
+    let tasks = schedule_runs::table
+        .select((schedule_runs::id, schedule_runs::required_capabilities))
+        .filter(ids.have("id"));
+    let tasks: Vec<(String, Option<JsonText>)> = Kept(tasks).load(conn)?;
+    for (id, needs) in tasks {
+        if has_metric(needs.as_ref().map(|text| text.0.as_str())) {
+            results.remove(&id);
+        }
+    }
+    Ok(())
 }
 
 /// Returns those of the tasks that have results.

@@ -46,9 +46,11 @@ type RowColumn = (&'static str, fn(&BatchTask) -> Option<String>);
 const TRAILING: &[RowColumn] = &[
     ("changed", |row| row.compared().changed.clone()),
     ("results_from", |row| earlier_of(row).map(|run| run.task_id.clone())),
-    ("results_inferred", |row| row.compared().is_inferred.then(|| "true".into())),
+    INFERRED,
     ("batch_id", |row| Some(row.batch_id.clone())),
 ];
+const INFERRED: RowColumn =
+    ("results_inferred", |row| row.compared().is_inferred.then(|| "true".into()));
 
 /// The last columns of every export. New ones go to the end, since scripts rely on the positions.
 const USAGE: &[Column] = &[
@@ -80,6 +82,9 @@ pub(super) async fn print(
     }
     let (leading, following) = (leading.unwrap_or_default(), following.columns());
     let trailing = if placed > 0 || !batches.is_empty() { TRAILING } else { &[] };
+    // An export of single tasks has none of those columns, but must still mark its inferred results.
+    let needs_mark = trailing.is_empty() && listed().any(|row| row.is_inferred);
+    let mark = needs_mark.then_some(INFERRED);
     let parameters_of =
         |task: &Run| rows.get(&task.id).map_or(&[][..], |place| &place.parameters[..]);
     let mut names: IndexSet<&String> = batches.iter().flat_map(|batch| &batch.columns).collect();
@@ -98,6 +103,7 @@ pub(super) async fn print(
     let mut headings = headings(&names, &leading, &columns);
     let mut taken = headings.iter().map(|heading| heading.to_lowercase()).collect();
     let last = trailing.iter().map(|it| it.0).chain(USAGE.iter().map(|it| it.0));
+    let last = last.chain(mark.map(|it| it.0));
     let last = Vec::from_iter(last.map(|heading| unique(&mut taken, "task_", heading)));
     headings.extend(following.iter().map(|it| unique(&mut taken, "result_", &it.heading)));
     sheet.add_row(headings.into_iter().chain(last))?;
@@ -121,7 +127,8 @@ pub(super) async fn print(
         let cells = cells
             .chain(following.iter().map(result))
             .chain(trailing.iter().map(|(_, value)| value(row?)))
-            .chain(USAGE.iter().map(|(_, value)| value(task, &summary)));
+            .chain(USAGE.iter().map(|(_, value)| value(task, &summary)))
+            .chain(mark.iter().map(|(_, value)| value(row?)));
         sheet.add_row(cells.map(Option::unwrap_or_default))?;
     }
     sheet.print()

@@ -15,7 +15,7 @@ use crate::cli::args::selection;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text;
 use crate::cli::output::tracker::Tracker;
-use crate::view::comparison::{INFERRED, durations, note_on};
+use crate::view::comparison::{INFERRED, INFERRED_MARK, durations, note_on};
 use crate::view::results::rounded;
 use crate::view::tasks::attention_of;
 
@@ -167,7 +167,10 @@ pub(super) async fn table(
         text::or_none(seconds.get(&id(row)).copied().map(text::length))
     }));
     columns.push(column("HOST", &|row| text::or_none(row.summary.host.as_ref())));
-    columns.push(column("NOTE", &|row| text::or_none(row.place.as_ref().and_then(note_on))));
+    columns.push(column("NOTE", &|row| match &row.place {
+        Some(place) => text::or_none(note_on(place)),
+        None => text::or_none(row.is_inferred.then_some(INFERRED_MARK)),
+    }));
     Ok(text::table_of(columns.into_iter()))
 }
 
