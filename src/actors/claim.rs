@@ -48,6 +48,9 @@ const GOOD_FOR: Duration = Duration::from_millis(100);
 /// How long the workflows are remembered that this worker cannot start.
 const MEMORY: Duration = Duration::from_secs(3600);
 
+/// The id and the stored capabilities of a workflow that this worker cannot start.
+type Unfit = (String, Option<String>);
+
 /// Makes one pass.
 #[derive(Debug, Message)]
 #[rtype(result = "Result<Claimed, StoreError>")]
@@ -110,8 +113,8 @@ struct Pass {
     fair: Rc<fair::Fair>,
     /// What this worker can run now.
     offer: Rc<Offer>,
-    /// Workflows with a step that this worker cannot start. Only their arguments say so, and those are read once.
-    elsewhere: Rc<RefCell<HashSet<String>>>,
+    /// The workflows that this worker cannot start. Only their arguments say so, and those are read once.
+    elsewhere: Rc<RefCell<HashSet<Unfit>>>,
     skips: Rc<RefCell<obstacles::Skips>>,
     /// Wakes the worker when a staggered batch may start its next task.
     stagger_timer: Rc<Cell<Option<JoinHandle<()>>>>,

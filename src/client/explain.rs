@@ -7,11 +7,12 @@ use crate::environment::Environment;
 
 use super::{NewTask, Queue};
 use crate::domain::capability::{SNAPSHOTS, are_permitted};
-use crate::domain::claim_plan::required_tokens;
+use crate::domain::claim_plan::{lacking_plan, required_tokens};
 use crate::domain::limit::{Limit, used};
 use crate::domain::programs::Programs;
 use crate::domain::reason::ReasonCode;
 use crate::domain::resources::Amounts;
+use crate::domain::run::read_args;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
@@ -156,7 +157,9 @@ impl Queue {
                     it.short.words = "no answer from the model, parked until".into()
                 });
             }
-            pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
+            let first =
+                unclaimed_workflow(task).into_iter().chain(pauses.remove(&task.id)).chain(lost);
+            first.chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())
     }
@@ -312,6 +315,21 @@ fn held_gpus(task: &Run) -> Option<Finding> {
     let devices = Some(gpus::assigned(&evidence.0)).filter(|devices| !devices.is_empty())?;
     let what = format!("it holds GPU {}", devices.join(","));
     Some(Finding { check: "gpus", blocks: false, what, short: Default::default() })
+}
+
+/// Reports a workflow that stays queued, because it has no plan that we can run.
+fn unclaimed_workflow(task: &Run) -> Option<Finding> {
+    if task.action_kind != WORKFLOW || status(task) != Status::Queued {
+        return None;
+    }
+    let needs = task.required_capabilities.as_ref().map(|text| text.0.as_str());
+    let args = read_args(Some(&task.action_args.0)).unwrap_or_default();
+    let problem = lacking_plan(&task.action_kind, needs, &args)?;
+    let what = format!(
+        "no worker claims it, since it has no plan that leasehold can run ({problem}). ADR-0071 leaves lionagi's own workflows queued; to remove it, run `leasehold cancel {}`",
+        short_id(&task.id)
+    );
+    Some(Finding { check: "plan", blocks: true, what, short: "no plan to run".into() })
 }
 
 fn progress(run: &Run, begun: Vec<BegunStep>) -> Option<Progress> {

@@ -38,8 +38,8 @@ pub struct Config {
     pub idempotency: bool,
     /// Custom kinds that a submit accepts. A worker also accepts the kinds of its adapters.
     pub own_kinds: BTreeSet<String>,
-    /// Whether a submit checks the plan of a workflow and the names of arguments. Otherwise an invalid plan fails at its
-    /// launch, and an unknown argument is ignored.
+    /// Whether a submit checks the plan of a workflow and the names of arguments. Otherwise a workflow without a valid
+    /// plan stays queued, as in ADR-0071, and an unknown argument is ignored.
     pub check_plans: bool,
 }
 

@@ -313,23 +313,44 @@ fn steps_get_the_limits_input_directory_and_variables_of_their_task() {
 fn an_invalid_workflow_fails_before_any_step_runs() {
     on_engines(|bench| {
         let notes = json!({"kind": "command", "args": {"action_command": "sh", "action_command_args": ["-c", NOTES]}});
+        let mut nested = planned(json!([notes, {"kind": "workflow", "args": {"steps": [notes]}}]));
+        nested.required_capabilities.push("leasehold".into());
         let ids = [
-            bench.submit(&TaskApplication::new("workflow", "host")),
-            bench
-                .submit(&planned(json!([notes, {"kind": "workflow", "args": {"steps": [notes]}}]))),
+            bench.submit(&nested),
             bench.submit(&planned(
                 json!([notes, {"kind": "command", "args": {"action_command": "/bin/rm"}}]),
             )),
         ];
         bench.work(&["--until-empty"]);
         let details = ids.map(|id| bench.run(&id).error_detail.unwrap());
-        assert!(
-            details[0].starts_with("PlanError: a workflow needs a list of steps"),
-            "{details:?}"
-        );
-        assert!(details[1].starts_with("PlanError: step 2 is a workflow itself"), "{details:?}");
-        assert!(details[2].starts_with("LaunchError: step 2: "), "{details:?}");
+        assert!(details[0].starts_with("PlanError: step 2 is a workflow itself"), "{details:?}");
+        assert!(details[1].starts_with("LaunchError: step 2: "), "{details:?}");
         assert_eq!(noted(bench), [""; 0]);
+    });
+}
+
+#[test]
+fn a_workflow_of_lionagi_stays_queued_unless_it_holds_a_plan() {
+    on_engines(|bench| {
+        let mut canvas = TaskApplication::new("workflow", "host");
+        canvas.args.insert("definition".into(), json!({"nodes": []}).into());
+        let foreign =
+            [TaskApplication::new("workflow", "host"), canvas, planned(json!(["a", "b"]))];
+        let foreign = foreign.map(|app| bench.submit(&app));
+        let runnable = bench.submit(&workflow(&[("one", NOTES)]));
+        bench.work(&["--until-empty", "-j", "1"]);
+        assert_eq!(bench.run(&runnable).status, "completed");
+        for id in &foreign {
+            let task = bench.run(id);
+            assert_eq!((task.status.as_str(), task.lease_attempts), ("queued", 0));
+            let why = bench.program(["why", id, "--json"]).output().unwrap();
+            let why: Value = serde_json::from_slice(&why.stdout).unwrap();
+            assert_eq!(
+                (&why[0]["check"], &why[0]["blocks"]),
+                (&json!("plan"), &json!(true)),
+                "{why}"
+            );
+        }
     });
 }
 

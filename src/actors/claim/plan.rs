@@ -306,20 +306,22 @@ impl Pass {
         }
     }
 
-    /// Whether this worker can start each step of a workflow. Other tasks were judged by their class.
+    /// Whether a workflow has a plan, and this worker can start each of its steps. Other tasks were judged by their class.
     async fn can_start(&self, task: &QueuedTask) -> Result<bool, StoreError> {
         if task.action_kind != WORKFLOW {
             return Ok(true);
         }
-        if self.elsewhere.borrow().contains(&task.id) {
+        // An edit that gives a row of lionagi a plan also changes its capabilities.
+        let seen = (task.id.clone(), task.required_capabilities.clone());
+        if self.elsewhere.borrow().contains(&seen) {
             return Ok(false);
         }
         let args =
             self.state.services.reader.abridged(false).read(find_args(task.id.clone())).await?;
-        let can = self.offer.can_start(&task.programs(args.as_deref()));
+        let can = self.offer.can_start_workflow(task, args.as_deref());
         if !can {
-            debug!(task_id = %task.id, "this worker cannot start a step of this workflow");
-            self.elsewhere.borrow_mut().insert(task.id.clone());
+            debug!(task_id = %task.id, "this worker cannot start this workflow");
+            self.elsewhere.borrow_mut().insert(seen);
         }
         Ok(can)
     }

@@ -13,12 +13,15 @@ use super::turns::Turns;
 use super::{gpus, limit};
 use crate::domain::erased::Sort;
 use crate::domain::tasks::allow::{AllowList, is_program_name};
-use crate::domain::tasks::capability::{CapabilityClasses, PATHS, are_permitted, serves_target};
-use crate::domain::tasks::kinds::Kinds;
+use crate::domain::tasks::capability::{
+    CapabilityClasses, PATHS, are_ours, are_permitted, serves_target,
+};
+use crate::domain::tasks::kinds::{Kinds, WORKFLOW};
 use crate::domain::tasks::paths;
 use crate::domain::tasks::programs::Programs;
-use crate::domain::tasks::run::QueuedTask;
-use crate::domain::text::json::{self, Value};
+use crate::domain::tasks::run::{QueuedTask, read_args};
+use crate::domain::tasks::workflow::{self, PlanRefusal};
+use crate::domain::text::json::{self, Map, Value};
 
 /// Tasks per page.
 pub const PAGE_ROWS: usize = 50;
@@ -78,6 +81,14 @@ impl Offer {
             && programs.commands.iter().all(|command| self.allows(command, None))
     }
 
+    /// Whether this worker can start a workflow with these stored arguments.
+    pub(crate) fn can_start_workflow(&self, task: &QueuedTask, args: Option<&str>) -> bool {
+        let plan = read_args(args).unwrap_or_default();
+        let needs = task.required_capabilities.as_deref();
+        lacking_plan(&task.action_kind, needs, &plan).is_none()
+            && self.can_start(&Programs::of(&task.action_kind, &plan))
+    }
+
     /// Returns the affinity score of a task, or `None` if this worker may not run it. No worker may run a task whose stored
     /// capabilities are unreadable.
     pub fn serves(
@@ -125,6 +136,17 @@ pub(crate) fn has_size(needs: &str) -> bool {
 /// Returns `targets`, or `host` if there are none.
 pub fn targets_or_host(targets: &[String]) -> Vec<String> {
     if targets.is_empty() { vec!["host".into()] } else { targets.to_vec() }
+}
+
+/// Why no worker claims a task with this kind and these stored capabilities and arguments.
+///
+/// lionagi stores workflows in forms of its own, and ADR-0071 D4 leaves them queued. We claim one only if it holds a plan. A task
+/// that requires leasehold is ours in any case.
+pub(crate) fn lacking_plan(kind: &str, needs: Option<&str>, args: &Map) -> Option<PlanRefusal> {
+    if kind != WORKFLOW || required_tokens(needs).is_some_and(|needs| are_ours(needs.iter())) {
+        return None;
+    }
+    workflow::plan(args).err()
 }
 
 /// Parses stored capability tokens. Missing, empty and `null` mean no tokens. Returns `None` if `text` is not a list of

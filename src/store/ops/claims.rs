@@ -735,7 +735,7 @@ impl Outstanding {
 
     fn can_start(&self, conn: &mut AnyConn, task: &QueuedTask) -> QueryResult<bool> {
         let args = find_args(task.id.clone()).run(conn)?;
-        Ok(self.offer.can_start(&task.programs(args.as_deref())))
+        Ok(self.offer.can_start_workflow(task, args.as_deref()))
     }
 }
 
