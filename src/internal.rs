@@ -59,5 +59,11 @@ pub fn metered(queue: &crate::Queue, meter: &Meter) -> crate::Queue {
     queue.metered(meter)
 }
 
+/// Gives a task the check of its project file. Unlike the task's own check, that one is expected to pass on the base.
+pub fn set_project_check(spec: &mut crate::Spec, check: Option<crate::types::Words>) {
+    spec.has_project_check = check.is_some();
+    spec.check = check;
+}
+
 /// Begins the name of each merged branch.
 pub const MERGED_PREFIX: &str = crate::domain::merge::MERGED_PREFIX;

@@ -8,6 +8,7 @@ use super::script::{ScriptCheck, ScriptTree, line_of};
 use super::setup::SETUP_TIMEOUT;
 use super::worktree::{Unready, setup_failure};
 use super::{Runner, failure_of, say, task_dir};
+use crate::domain::check_progress::{Fingerprint, KEPT_BYTES};
 use crate::domain::grounds::{CommandEnd, Unmet};
 use crate::domain::isolation::Isolation;
 use crate::isolation::{Bubblewrap, Isolated};
@@ -22,6 +23,8 @@ pub(super) struct Failure {
     pub is_of_setup: bool,
     /// The new dependencies that its tree lacked.
     pub lacking: Option<String>,
+    /// Absent if the setup has failed.
+    pub fingerprint: Option<Fingerprint>,
 }
 
 impl Runner {
@@ -38,11 +41,19 @@ impl Runner {
         }
         let _turn = rules.turns.map(|count| self.take_turn(count, tree)).transpose()?;
         let until = Instant::now() + Duration::from_secs_f64(timeout);
-        let limits =
-            Limits { counts_bytes: self.script.has_results, ..self.limits(Some(until), 0) };
-        let result = self.run_isolated(command, &limits, rules.isolation(), tree);
+        let limits = Limits {
+            counts_bytes: self.script.has_results,
+            kept_tails: if tree.is_some() { KEPT_BYTES } else { 0 },
+            ..self.limits(Some(until), 0)
+        };
+        let mut result = self.run_isolated(command, &limits, rules.isolation(), tree);
         self.findings.check_bytes = result.as_ref().map_or([0; 2], |result| result.bytes);
+        let tails = result.as_mut().map_or(Vec::new(), |result| std::mem::take(&mut result.tails));
         let failure = failure_of(result)?;
+        self.fingerprint = failure
+            .clone()
+            .zip(tree)
+            .map(|(end, tree)| Fingerprint::of(end, &tails, &tree.path.to_string_lossy()));
         tree.iter()
             .filter(|_| failure.is_none())
             .for_each(|tree| self.forget_red_bases(tree, check));
@@ -118,7 +129,9 @@ impl Runner {
             Err(Unready::Setup(end)) => (setup_failure(&end), end, true),
             Err(other) => return Err(other),
         };
-        Ok(Some(Failure { why, end, is_of_setup, lacking: tree.lacking(self.project.as_ref()) }))
+        let lacking = tree.lacking(self.project.as_ref());
+        let fingerprint = self.fingerprint.take().filter(|_| !is_of_setup);
+        Ok(Some(Failure { why, end, is_of_setup, lacking, fingerprint }))
     }
 
     fn prepare_fresh(

@@ -1,7 +1,8 @@
-//! Passes the outputs of a step through the runner, to keep the beginning or to append them to a file.
+//! Passes the outputs of a step through the runner, to keep their beginning or end, or to append them to a file.
 //!
 //! The runner does this and not the guardian, which must meet the kill deadline even if the file system hangs.
 
+use std::collections::VecDeque;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
@@ -58,6 +59,9 @@ pub(super) struct OutputCopy {
     /// The first `max_kept` bytes.
     pub kept: Vec<u8>,
     max_kept: usize,
+    /// The last `max_tail` bytes.
+    pub tail: VecDeque<u8>,
+    max_tail: usize,
     /// How many bytes have passed.
     pub bytes: usize,
     /// Reads the output as that of an agent.
@@ -66,10 +70,23 @@ pub(super) struct OutputCopy {
 
 impl OutputCopy {
     /// Replaces `output` by a pipe that leads there.
-    pub fn insert(output: &mut OwnedFd, max_kept: usize) -> io::Result<OutputCopy> {
+    pub fn insert(
+        output: &mut OwnedFd,
+        max_kept: usize,
+        max_tail: usize,
+    ) -> io::Result<OutputCopy> {
         let (ours, theirs) = pipe()?;
         let to = std::mem::replace(output, theirs).into();
-        Ok(OutputCopy { pipe: Some(ours), to, kept: Vec::new(), max_kept, bytes: 0, summary: None })
+        Ok(OutputCopy {
+            pipe: Some(ours),
+            to,
+            kept: Vec::new(),
+            max_kept,
+            tail: VecDeque::new(),
+            max_tail,
+            bytes: 0,
+            summary: None,
+        })
     }
 
     /// Copies the output that is available now.
@@ -79,6 +96,10 @@ impl OutputCopy {
             self.bytes += bytes.len();
             let room = self.max_kept - self.kept.len();
             self.kept.extend_from_slice(&bytes[..bytes.len().min(room)]);
+            if self.max_tail > 0 {
+                self.tail.extend(bytes);
+                self.tail.drain(..self.tail.len().saturating_sub(self.max_tail));
+            }
             self.summary.iter_mut().for_each(|summary| summary.push(false, bytes));
             file.iter_mut().for_each(|file| file.append(bytes));
             // Fails if nobody reads the output.

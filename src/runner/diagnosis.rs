@@ -15,6 +15,7 @@ use super::script::ScriptCheck;
 use super::turns::excused;
 use super::worktree::Unready;
 use super::{Runner, say};
+use crate::domain::check_progress::Fingerprint;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::fnv::fnv;
 use crate::domain::grounds::CommandEnd;
@@ -31,15 +32,25 @@ const RED_MEMORY: Duration = Duration::from_secs(300);
 const BASE: &str = "base-";
 
 /// What a check does on a commit without the work.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Base {
     Green,
-    Red,
+    Red(Fingerprint),
     /// It passes only without `CI=1`.
     NeedsNoCi,
     /// The same, but probably because it then tests a server that is already running. That has a port if it is the checkout's.
     Server(Option<u16>),
+}
+
+/// What the further runs of a failed check have shown.
+#[derive(Default)]
+pub(super) struct Diagnosed {
+    pub diagnosis: Option<Diagnosis>,
+    /// How the check has failed again on the work, if it has.
+    pub repeat: Option<Fingerprint>,
+    /// How it has failed on the bases.
+    pub on_bases: Vec<Fingerprint>,
 }
 
 /// Runs one check on several commits, each time in a fresh tree.
@@ -107,7 +118,7 @@ impl Runner {
             .into_iter()
             .flat_map(|it| results_in(&it, check.file_prefix()));
         files
-            .filter(|file| remembered(file) == Some(Base::Red))
+            .filter(|file| matches!(remembered(file), Some(Base::Red(_))))
             .for_each(|file| drop(fs::remove_file(file)));
     }
 
@@ -132,31 +143,36 @@ impl Experiment<'_> {
         commit: &str,
         (bases, name): (&[String], &str),
         doubts: &[String],
-    ) -> Result<Option<Diagnosis>, Unready> {
-        if failure.end != CommandEnd::TimedOut {
-            let (passes, seen) = self.doubts_of(|it| it.run(it.check, commit))?;
+    ) -> Result<Diagnosed, Unready> {
+        let mut found = Diagnosed::default();
+        if failure.end == CommandEnd::TimedOut {
+            // A repeat would take as long again.
+            found.repeat.clone_from(&failure.fingerprint);
+        } else {
+            let (repeat, seen) = self.doubts_of(|it| it.run(it.check, commit))?;
             // A fresh tree may pass on a stale build of the checkout.
-            if passes.is_none() && seen.iter().all(|doubt| doubts.contains(doubt)) {
-                return Ok(Some(Diagnosis::Flaky));
+            if repeat.is_none() && seen.iter().all(|doubt| doubts.contains(doubt)) {
+                return Ok(Diagnosed { diagnosis: Some(Diagnosis::Flaky), ..found });
             }
+            found.repeat = repeat.and_then(|failure| failure.fingerprint);
         }
         if let Some(packages) = failure.lacking.clone() {
-            return Ok(Some(Diagnosis::Missing {
+            found.diagnosis = Some(Diagnosis::Missing {
                 packages,
                 has_setup: self.check.setup.is_some(),
                 is_in_clone: self.tree.record.sent_from.is_some(),
-            }));
+            });
+            return Ok(found);
         }
         let mut state = None;
         for base in bases {
             state = self.base(base)?;
-            if state != Some(Base::Red) {
-                break;
-            }
+            let Some(Base::Red(fingerprint)) = &state else { break };
+            found.on_bases.push(fingerprint.clone());
         }
-        Ok(match state {
+        found.diagnosis = match state {
             None | Some(Base::Green) => None,
-            Some(Base::Red) => Some(Diagnosis::RedBase(name.into())),
+            Some(Base::Red(_)) => Some(Diagnosis::RedBase(name.into())),
             Some(Base::NeedsNoCi) if !self.check.of.place.rules.sets_ci => None,
             Some(Base::NeedsNoCi) => {
                 say("the base passes only without CI=1, so the check runs again without it");
@@ -169,7 +185,8 @@ impl Experiment<'_> {
                 failure.is_none().then_some(Diagnosis::WithoutCi)
             }
             Some(Base::Server(port)) => Some(Diagnosis::Server(port)),
-        })
+        };
+        Ok(found)
     }
 
     /// The check without `CI=1`, if a run on the base shows that it needs that.
@@ -193,7 +210,7 @@ impl Experiment<'_> {
         let state = self.doubts_of(|it| it.try_base(commit))?.0;
         // Nothing shows when a server outside the checkout stops.
         if let Some(((mut file, path), state)) =
-            file.zip(path).zip(state.filter(|it| *it != Base::Server(None)))
+            file.zip(path).zip(state.as_ref().filter(|it| **it != Base::Server(None)))
         {
             // Without the note, the next task runs the check again.
             let _ = file.set_len(0).and_then(|()| file.write_all(&serde_json::to_vec(&state)?));
@@ -216,7 +233,7 @@ impl Experiment<'_> {
             || failure.end == CommandEnd::TimedOut
             || self.run(&self.check.without_ci(), commit)?.is_some()
         {
-            return Ok(Some(Base::Red));
+            return Ok(failure.fingerprint.map(Base::Red));
         }
         if let port @ Some(_) = server_in(self.tree.record.repository.as_ref()) {
             return Ok(Some(Base::Server(port)));
@@ -251,7 +268,8 @@ fn is_recent(file: &Path, limit: Duration) -> bool {
 
 fn remembered(file: &Path) -> Option<Base> {
     let state = serde_json::from_slice(&fs::read(file).ok()?).ok()?;
-    is_recent(file, if state == Base::Red { RED_MEMORY } else { MEMORY }).then_some(state)
+    is_recent(file, if matches!(state, Base::Red(_)) { RED_MEMORY } else { MEMORY })
+        .then_some(state)
 }
 
 fn results_in(directory: &Path, prefix: String) -> impl Iterator<Item = PathBuf> + use<> {

@@ -1,13 +1,15 @@
 //! What follows a task in its worktree: the review, the check, and the search for the cause if that fails.
 
+use std::io;
 use std::time::Instant;
 
 use super::checks::Failure;
-use super::diagnosis::Experiment;
+use super::diagnosis::{Diagnosed, Experiment};
 use super::script::{ScriptTree, line_of};
 use super::worktree::Unready;
-use super::{FAILED, Runner, StepsOutcome, say};
-use crate::domain::diagnosis::Diagnosis;
+use super::{FAILED, Runner, StepsOutcome, say, task_dir};
+use crate::domain::check_progress::{Fingerprint, progress};
+use crate::domain::diagnosis::{CheckProgress, Diagnosis};
 use crate::domain::grounds::{CommandEnd, Unmet};
 use crate::process::End;
 use crate::worktree::{Inspection, Tree, WorktreeError};
@@ -160,22 +162,31 @@ impl Runner {
             return Ok(None);
         };
         let lacking = tree.lacking(self.project.as_ref());
-        let (failure, (bases, name)) =
-            (Failure { why: unmet.to_string(), end, is_of_setup: false, lacking }, tree.bases());
+        let fingerprint = self.fingerprint.take();
+        let failure =
+            Failure { why: unmet.to_string(), end, is_of_setup: false, lacking, fingerprint };
+        let (bases, name) = tree.bases();
         let result = tree.with_twin(|twin| {
             let commit = tree.draft_of(files)?;
             let mut experiment =
                 Experiment { runner: self, tree: twin, needs: &wanted.needs, check: &check };
-            let diagnosis =
+            let found =
                 experiment.diagnose(&failure, &commit, (&bases, &name), &tree.record.warnings)?;
             // Only a pass without `CI=1` can have new doubts.
-            Ok((diagnosis, std::mem::take(&mut twin.record.warnings)))
+            Ok((found, std::mem::take(&mut twin.record.warnings)))
         });
         match result.map_err(Unready::from).flatten() {
-            Ok((diagnosis, doubts)) => {
-                let has_new_doubts =
-                    doubts.iter().any(|doubt| !tree.record.warnings.contains(doubt));
-                Ok(diagnosis.filter(|_| !has_new_doubts))
+            Ok((found, doubts)) => {
+                if doubts.iter().any(|doubt| !tree.record.warnings.contains(doubt)) {
+                    return Ok(None);
+                }
+                if let Some(first) = failure.fingerprint.filter(|_| wanted.has_own_check) {
+                    match compare_with_earlier(&first, &found) {
+                        Ok(progress) => self.findings.progress = progress,
+                        Err(error) => say(&format!("cannot compare the failed checks: {error}")),
+                    }
+                }
+                Ok(found.diagnosis)
             }
             Err(Unready::Stopped(end)) => Err(end),
             Err(Unready::Failed(why)) => {
@@ -185,4 +196,20 @@ impl Runner {
             Err(Unready::Setup(_)) => Ok(None),
         }
     }
+}
+
+/// Returns the progress on a check that also fails on the base, and notes its failure for the next attempt.
+fn compare_with_earlier(
+    first: &Fingerprint,
+    found: &Diagnosed,
+) -> io::Result<Option<CheckProgress>> {
+    let (Some(Diagnosis::RedBase(_)), Some(repeat), Some(directory)) =
+        (&found.diagnosis, &found.repeat, task_dir())
+    else {
+        return Ok(None);
+    };
+    let last = directory.failed_check();
+    directory.note_failed_check(repeat)?;
+    let earlier: Vec<Fingerprint> = found.on_bases.iter().cloned().chain(last?).collect();
+    Ok(Some(progress(first, repeat, &earlier)))
 }

@@ -129,7 +129,8 @@ impl Merge<'_> {
         }
         let (bases, doubts) =
             (std::slice::from_ref(&candidate.base), self.tree.record.warnings.clone());
-        self.experiment(check).diagnose(failure, &candidate.commit, (bases, ""), &doubts)
+        let mut experiment = self.experiment(check);
+        Ok(experiment.diagnose(failure, &candidate.commit, (bases, ""), &doubts)?.diagnosis)
     }
 
     fn experiment<'a>(&'a mut self, check: &'a ScriptCheck) -> Experiment<'a> {

@@ -26,6 +26,7 @@ use std::time::{Duration, Instant};
 
 use crate::agents::Turn;
 use crate::clock::{Clock, SystemClock};
+use crate::domain::check_progress::Fingerprint;
 use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::contract::{CHECK, Contract, ExpectedFile, leftovers_in_words};
 use crate::domain::grounds::{CommandEnd, StartFault, Unmet};
@@ -95,6 +96,7 @@ pub(crate) fn run() -> ! {
         project: None,
         bubblewrap: None,
         findings: Findings::default(),
+        fingerprint: None,
         is_silence_reported: false,
     };
     let until = runner.script.timeout.map(|timeout| runner.process.start_timeout(timeout));
@@ -173,6 +175,8 @@ struct Runner {
     /// Found at its first use.
     bubblewrap: Option<Bubblewrap>,
     findings: Findings,
+    /// How the latest check in a worktree has failed.
+    fingerprint: Option<Fingerprint>,
     /// Whether the standard error already says that the store does not answer.
     is_silence_reported: bool,
 }
@@ -278,6 +282,7 @@ impl Runner {
                         end,
                         leftovers: 0,
                         stdout: Vec::new(),
+                        tails: Vec::new(),
                         bytes: [0; 2],
                         turn: None,
                     });
@@ -306,6 +311,7 @@ impl Runner {
             until,
             grace,
             kept_stdout,
+            kept_tails: 0,
             is_stdout_diverted: false,
             counts_bytes: false,
             reads_answer: false,

@@ -46,6 +46,8 @@ pub(crate) struct Limits {
     pub grace: Duration,
     /// How many bytes of the standard output are kept. All output also goes to the runner's standard output.
     pub kept_stdout: usize,
+    /// How many bytes at the end of each output are kept.
+    pub kept_tails: usize,
     /// Whether the standard output goes to the runner's standard error instead.
     pub is_stdout_diverted: bool,
     /// Whether [`StepResult::bytes`] is needed.
@@ -73,6 +75,8 @@ pub(crate) struct StepResult {
     /// The number of processes that the step left running. They were ended.
     pub leftovers: u64,
     pub stdout: Vec<u8>,
+    /// The ends of its outputs: see [`Limits::kept_tails`].
+    pub tails: Vec<Vec<u8>>,
     /// The sizes of its standard output and its standard error.
     pub bytes: [usize; 2],
     /// Present if it is an agent that has completed its turn.
@@ -165,8 +169,8 @@ impl RunnerProcess {
         let prepared = Prepared::new(command, [], |temp| {
             Ok(file.insert(OwnedFile::create(&temp.contents)?).path().into())
         })?;
-        let (mut tree, copies) =
-            start(command, &prepared, limits, limits.counts_bytes || self.output_file.is_some())?;
+        let copies_all = limits.counts_bytes || limits.kept_tails > 0 || self.output_file.is_some();
+        let (mut tree, copies) = start(command, &prepared, limits, copies_all)?;
         self.copies = copies;
         // `kill_at` is set only when the step has reached its time limit.
         let (mut is_term_sent, mut kill_at) = (false, None);
@@ -216,10 +220,12 @@ impl RunnerProcess {
             self.wait(until.saturating_duration_since(Instant::now()));
         }
         let bytes = [0, 1].map(|at| self.copies.get(at).map_or(0, |copy| copy.bytes));
+        let tails = self.copies.iter_mut().map(|copy| std::mem::take(&mut copy.tail).into());
+        let tails = tails.collect();
         let (stdout, summary) =
             self.copies.drain(..).next().map(|copy| (copy.kept, copy.summary)).unwrap_or_default();
         let turn = summary.and_then(|summary| summary.finish().into_turn());
-        Ok(StepResult { end, leftovers: tree.leftovers, stdout, bytes, turn })
+        Ok(StepResult { end, leftovers: tree.leftovers, stdout, tails, bytes, turn })
     }
 
     /// Ends the leftover processes of a step. Returns whether all are gone.
@@ -315,12 +321,13 @@ fn start(
     })?;
     let (mut stderr, mut copies) = (duplicate(rustix::stdio::stderr())?, Vec::new());
     if copies_all || limits.kept_stdout > 0 || limits.reads_answer {
-        let mut copy = OutputCopy::insert(&mut stdout, limits.kept_stdout).map_err(&outputs)?;
+        let mut copy = OutputCopy::insert(&mut stdout, limits.kept_stdout, limits.kept_tails)
+            .map_err(&outputs)?;
         copy.summary = limits.reads_answer.then(Summary::default);
         copies.push(copy);
     }
     if copies_all {
-        copies.push(OutputCopy::insert(&mut stderr, 0).map_err(&outputs)?);
+        copies.push(OutputCopy::insert(&mut stderr, 0, limits.kept_tails).map_err(&outputs)?);
     }
     let standard = [OwnedFd::from(stdin), stdout, stderr];
     let children =

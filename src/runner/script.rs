@@ -89,6 +89,9 @@ pub(crate) struct ScriptTree {
     pub is_editing: bool,
     /// Whether the work that is already on its branch may be enough.
     pub is_recheck: bool,
+    /// Whether the check was given for this task, and so may state its goal.
+    #[serde(default)]
+    pub has_own_check: bool,
     pub needs: Needs,
     #[serde(default)]
     pub checks: Vec<ScriptCheck>,
@@ -179,6 +182,7 @@ pub(crate) fn runner_command(
         is_agent: launch.adapters.agent_of(&task.action_kind, &task.action_args).is_some(),
         is_editing: settings.access() >= Some(Access::Edit),
         is_recheck: start.briefing.follows_failed_check,
+        has_own_check: !settings.has_project_check(),
         needs: Needs::of(settings, launch.run_permitted),
         checks,
     });

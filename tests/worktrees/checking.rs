@@ -174,6 +174,70 @@ fn a_red_base_buys_one_more_attempt_and_no_repair() {
     });
 }
 
+/// Needs four lines in `sub/b`, which begins with one. Everything else that it prints differs between runs.
+const GOAL: &str = r#"n=$(wc -l <sub/b); echo "pid $$ in $PWD at $(date +%T.%N): $n of 4 pass"; mktemp -u >&2; test $n -ge 4"#;
+
+#[test]
+fn a_tasks_own_check_buys_up_to_five_attempts_while_they_make_progress() {
+    in_repo(|repo| {
+        for (name, check, script, status, attempts) in [
+            ("steady", GOAL, "echo >>sub/b", "completed", 3),
+            ("late", GOAL, "test $LEASEHOLD_ATTEMPT = 1 || echo >>sub/b", "completed", 4),
+            ("idle", GOAL, "echo >>a", "failed", 2),
+            ("stuck", GOAL, "test $LEASEHOLD_ATTEMPT -gt 2 || echo >>sub/b", "failed", 3),
+            (
+                "undone",
+                GOAL,
+                "echo >>sub/b; test $LEASEHOLD_ATTEMPT = 1 || echo >sub/b",
+                "failed",
+                2,
+            ),
+            ("endless", "wc -l <a; false", "echo >>a", "failed", 5),
+        ] {
+            let problem = repo.agent(name, &["--check", check], script);
+            let task = repo.show(name);
+            assert_eq!(
+                (&task["status"], &task["lease_attempts"]),
+                (&status.into(), &attempts.into()),
+                "{name}"
+            );
+            assert_eq!(
+                problem.contains("no progress"),
+                status == "failed" && attempts < 5,
+                "{problem}"
+            );
+        }
+    });
+}
+
+#[test]
+fn the_projects_check_buys_two_attempts_until_a_task_replaces_it() {
+    in_repo(|repo| {
+        let check = "wc -l <a; false";
+        repo.run(&["init", "--no-try", "--check", check]);
+        repo.sh(r#"echo '{"agent": "claude", "prompt": "echo >>a", "name": "file", "backoff": 0.001}' >~/tasks"#);
+        repo.run(&["submit", "--from", "~/tasks"]);
+        repo.queue_agent("rows", &["--each", "n=1"], "echo {n} >>a");
+        repo.queue_agent("plain", &[], "echo >>a");
+        repo.queue_agent("edited", &[], "echo >>a");
+        repo.run(&["edit", "edited", "--check", "wc -l <a; exit 1"]);
+        repo.queue_agent("own", &["--check", check], "echo >>a");
+        // The record does not depend on the file any more.
+        repo.sh("rm .leasehold.toml");
+        repo.work();
+        let reply = repo.run(&["reply", "plain", "-n", "reply", "echo >>a"]);
+        let retry = repo.run(&["retry", "file"]);
+        repo.work();
+        let attempts = ["rows.1", &reply, &retry, "edited", "own"]
+            .map(|task| repo.show(task)["lease_attempts"].clone());
+        assert_eq!(attempts, [2, 2, 2, 5, 5]);
+        // Workers of earlier releases can run it, and scripts see no difference.
+        let [own, marked] = ["own", &retry].map(|task| repo.show(task));
+        assert_eq!(own["needs"], marked["needs"]);
+        assert!(marked["settings"]["parameter_env"].is_null(), "{marked}");
+    });
+}
+
 #[test]
 fn a_batch_on_a_red_base_is_rescued_by_merges_and_a_retry_skips_those_rows() {
     in_repo(|repo| {

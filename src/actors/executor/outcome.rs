@@ -196,10 +196,11 @@ async fn conclude(
         true => exit_record::read(services, attempt).await.map(Box::new),
         false => None,
     };
-    let Findings { unmet, start, .. } = match belongings.runner && has_failed && end.is_some() {
-        true => findings(services, &attempt.task_id).await,
-        false => Findings::default(),
-    };
+    let Findings { unmet, progress, start, .. } =
+        match belongings.runner && has_failed && end.is_some() {
+            true => findings(services, &attempt.task_id).await,
+            false => Findings::default(),
+        };
     let failure = setup.as_ref().unwrap_or(&outcome);
     let refusal = host::refusal(services, attempt, failure, start, end.is_some());
     let (mut outcome, report) = match refusal.await.or(setup) {
@@ -213,7 +214,7 @@ async fn conclude(
     if let (Outcome::Ended(ending), Some(_)) = (&mut outcome, &unmet)
         && ending.reason.code == ReasonCode::EXIT_NONZERO
     {
-        ending.reason.set_grounds(&Grounds { unmet, ..Grounds::default() });
+        ending.reason.set_grounds(&Grounds { unmet, progress, ..Grounds::default() });
     }
     if let Some(end) = end.as_ref().filter(|_| has_failed) {
         let (task_id, seen) = (&attempt.task_id, (end, record.as_deref()));

@@ -14,7 +14,7 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
 use leasehold::domain::status::Status;
-use leasehold::internal::set_use_reserve;
+use leasehold::internal::{set_project_check, set_use_reserve};
 use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Selection, Spec};
 
@@ -278,7 +278,9 @@ pub(super) fn add_defaults(
     let literal = |command| if is_batch { without_placeholders(command) } else { command };
     let has_check = spec.contract.as_ref().is_some_and(|contract| contract.check.is_some());
     let is_in_place = spec.in_place == Some(true) || spec.worktree == Some(false);
-    spec.check = spec.check.take().or(file.check.filter(|_| !has_check).map(literal));
+    if spec.check.is_none() && !has_check {
+        set_project_check(spec, file.check.map(literal));
+    }
     spec.setup = spec.setup.take().or(file.setup.filter(|_| !is_in_place).map(literal));
     spec.merge = spec.merge.or(file.merge.filter(|_| !is_in_place));
     spec.squash = spec.squash.or(file.squash.filter(|_| !is_in_place));

@@ -13,7 +13,7 @@ use leasehold::domain::describe::quoted;
 use leasehold::domain::nearest::hint;
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::spec::Words;
-use leasehold::internal::checks_directory;
+use leasehold::internal::{checks_directory, set_project_check};
 use leasehold::preview::checkout_of;
 use leasehold::types::{Access, Isolation, Network, TaskSettings};
 use regex_lite::Regex;
@@ -176,7 +176,8 @@ impl ProjectFile {
 
     pub(crate) fn spec(&self, shell: &ShellOption) -> Result<Spec, Failure> {
         let mut spec = Spec::default();
-        (spec.check, spec.setup) = (self.command("check", shell)?, self.command("setup", shell)?);
+        set_project_check(&mut spec, self.command("check", shell)?);
+        spec.setup = self.command("setup", shell)?;
         let hosts =
             Some(self.file.words(&["network"])?.join(",")).filter(|hosts| !hosts.is_empty());
         let network =

@@ -24,6 +24,15 @@ pub(crate) enum Diagnosis {
     },
 }
 
+/// What an attempt has done to a task's own check that also fails on the base.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum CheckProgress {
+    /// The check fails differently than on the base, and than after the last attempt.
+    Made,
+    Stalled,
+}
+
 impl Diagnosis {
     /// Whether the check has passed in the end.
     pub fn is_pass(&self) -> bool {
@@ -58,9 +67,16 @@ impl Diagnosis {
     }
 
     /// How many attempts of an agent may end with this cause. `None` leaves that to its retry policy.
-    pub fn max_runs(&self, has_max_failures: bool, may_download: bool) -> Option<usize> {
+    pub fn max_runs(
+        &self,
+        progress: Option<CheckProgress>,
+        has_max_failures: bool,
+        may_download: bool,
+    ) -> Option<usize> {
         match self {
             Diagnosis::Flaky | Diagnosis::WithoutCi => None,
+            // The check states the task's goal, and the agent is getting somewhere.
+            Diagnosis::RedBase(_) if progress == Some(CheckProgress::Made) => None,
             // Its task may be to mend the base.
             Diagnosis::RedBase(_) => (!has_max_failures).then_some(2),
             Diagnosis::Server(_) => Some(1),

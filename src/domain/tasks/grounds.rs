@@ -6,7 +6,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::diagnosis::Diagnosis;
+use super::diagnosis::{CheckProgress, Diagnosis};
 use super::out_of_memory::OutOfMemory;
 use super::reason::Reason;
 use crate::domain::scheduling::outage::Outage;
@@ -32,6 +32,9 @@ pub(crate) struct Grounds {
     /// What more runs of its check have shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub diagnosis: Option<Diagnosis>,
+    /// What the attempt has done to its own check, if that also fails on the base.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub progress: Option<CheckProgress>,
     /// The failure after which it waits for a retry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
@@ -143,6 +146,9 @@ impl Grounds {
         match &self.diagnosis {
             _ if self.is_hopeless => {
                 "; it does not start, so fix it or reply with --check or --setup".into()
+            }
+            Some(diagnosis) if self.progress == Some(CheckProgress::Stalled) => {
+                format!("; {}, and the last attempt made no progress", diagnosis.in_words())
             }
             Some(diagnosis) if !diagnosis.is_pass() => format!("; {}", diagnosis.in_words()),
             _ => String::new(),

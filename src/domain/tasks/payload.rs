@@ -58,7 +58,8 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
     let target = if has_default_worktree { DEFAULT_TARGET } else { &spec.execution_target };
     let mut settings = settings.clone();
     if settings.agent.is_some() {
-        // Earlier releases have stored the hash of the same submit without this.
+        // Earlier releases have stored the hash of the same submit without these.
+        settings.unmark_project_check();
         settings.set_options(&TaskOptions { has_max_failures: false, ..settings.options() });
     }
     if settings.worktree.is_some() {

@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::agent_options::{Access, AgentOptions, DEFAULT_MAX_FAILURES};
+use super::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use super::allow::AllowList;
 use super::contract::{Check, Contract};
 use super::isolation::Isolation;
@@ -353,6 +353,16 @@ impl TaskSettings {
     /// What the agent's commands may connect to.
     pub fn network(&self) -> Network {
         self.options().network.unwrap_or_default()
+    }
+
+    /// Makes this the task of a coding agent that may edit files and is retried.
+    pub(crate) fn set_agent_defaults(&mut self) {
+        self.agent.get_or_insert_default().access = Some(Access::Edit);
+        self.retry = Some(RetryPolicy {
+            max_failures: DEFAULT_MAX_FAILURES,
+            base: DEFAULT_BACKOFF,
+            ..RetryPolicy::default()
+        });
     }
 
     /// Whether the submitter of an agent has chosen its number of failures.

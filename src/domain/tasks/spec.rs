@@ -17,7 +17,7 @@ pub use patch::Patch;
 pub use refusal::{EditRefusal, NewTaskRefusal};
 pub use values::{Bytes, Exit, Input, Seconds, Time, Words};
 
-use super::agent_options::{Access, AgentOptions, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
+use super::agent_options::{Access, AgentOptions, DEFAULT_MAX_FAILURES};
 use super::capability::DEFAULT_TARGET;
 use super::contract::{CHECK_SECONDS, Check, Contract};
 use super::isolation::Isolation;
@@ -91,6 +91,9 @@ pub struct Spec {
     /// The values of `cpus`, `gpus` and `mem` that have placeholders.
     #[serde(skip)]
     pub(crate) size_texts: BTreeMap<String, String>,
+    /// Whether `check` comes from the project file.
+    #[serde(skip)]
+    pub(crate) has_project_check: bool,
     /// An idempotency key. Submitting the same task with the same key again returns the existing task.
     pub key: Option<String>,
     /// The same as key.
@@ -298,12 +301,10 @@ impl Spec {
     }
 
     fn apply_agent(&self, settings: &mut TaskSettings) {
-        let mut options = settings.agent.clone().unwrap_or_default();
         if self.agent.is_some() {
-            options.access = Some(Access::Edit);
-            let (max_failures, base) = (DEFAULT_MAX_FAILURES, DEFAULT_BACKOFF);
-            settings.retry = Some(RetryPolicy { max_failures, base, ..RetryPolicy::default() });
+            settings.set_agent_defaults();
         }
+        let mut options = settings.agent.clone().unwrap_or_default();
         set(&mut options.access, &self.access);
         set(&mut options.model, &self.model);
         set(&mut options.budget, &self.budget);
@@ -345,7 +346,7 @@ impl Spec {
         let is_routed =
             self.target.iter().chain(&self.execution_target).any(|to| to != DEFAULT_TARGET);
         if may_write && !is_in_place && !is_routed && settings.cwd.is_some() {
-            settings.worktree = Some(WorktreeOptions { is_default: true, ..Default::default() });
+            settings.worktree = Some(WorktreeOptions::of_agent());
         }
         Ok(())
     }
@@ -379,6 +380,12 @@ impl Spec {
         }
         let default = if settings.agent.is_some() { AGENT_CHECK_SECONDS } else { CHECK_SECONDS };
         let timeout = old.check.as_ref().map_or(default, |check| check.timeout);
+        let given = argv.as_ref().or(new.check.as_ref().map(|check| &check.argv));
+        if given.is_some() && self.has_project_check {
+            settings.mark_project_check();
+        } else if given.is_some_and(|argv| old.check.as_ref().is_none_or(|it| it.argv != *argv)) {
+            settings.unmark_project_check();
+        }
         let mut contract = Contract {
             files: if new.files.is_empty() { old.files } else { new.files },
             json: new.json.or(old.json),

@@ -51,6 +51,11 @@ pub struct Origin {
 }
 
 impl WorktreeOptions {
+    /// What an editing agent gets unless its submitter says otherwise.
+    pub(crate) fn of_agent() -> WorktreeOptions {
+        WorktreeOptions { is_default: true, ..WorktreeOptions::default() }
+    }
+
     /// The first option that is not valid, its value, and what is allowed.
     pub(crate) fn problem(&self, has_cwd: bool) -> Option<(&'static str, String, &'static str)> {
         let is_unusable = |text: &&String| {

@@ -11,6 +11,8 @@ use tracing::warn;
 
 use super::names::directory_name;
 use crate::agents::{Turn, Unchecked, UsageLimit, is_session, li};
+use crate::domain::check_progress::Fingerprint;
+use crate::domain::diagnosis::CheckProgress;
 use crate::domain::grounds::{StartFault, Unmet};
 use crate::domain::json::Map;
 use crate::domain::run::Attempt;
@@ -33,6 +35,8 @@ const LI_EVENTS: &str = ".leasehold-li-events";
 const FINDINGS: &str = ".leasehold-findings.json";
 /// The work of an agent whose check was interrupted.
 const UNCHECKED: &str = ".leasehold-unchecked.json";
+/// How the task's check failed after its last attempt.
+const FAILED_CHECK: &str = ".leasehold-failed-check.json";
 /// Exists while the runner waits for other checks, or repeats one without output.
 const EXCUSED: &str = ".leasehold-excused";
 /// Exists if the task has queued others. They may need its directory, even an empty one.
@@ -40,7 +44,7 @@ const CHILDREN: &str = ".leasehold-children";
 /// The directory with a file for each wait of the task.
 pub(super) const WAITS: &str = ".leasehold-waits";
 /// The files that are of no use after the task has ended.
-const NOTES: [&str; 5] = [WISH, SESSION, LEFTOVERS, FINDINGS, UNCHECKED];
+const NOTES: [&str; 6] = [WISH, SESSION, LEFTOVERS, FINDINGS, UNCHECKED, FAILED_CHECK];
 
 /// The directory of a task, `<state directory>/tasks/<store id>/<task id>/`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,6 +66,7 @@ pub(crate) struct Findings {
     /// How much of the end of the standard output and of the standard error is the check's, and so has no results.
     pub check_bytes: [usize; 2],
     pub unmet: Option<Unmet>,
+    pub progress: Option<CheckProgress>,
     pub start: Option<StartFault>,
     /// The agent's turn in an earlier attempt, if this one has run only the check.
     pub earlier_turn: Option<Turn>,
@@ -193,6 +198,16 @@ impl TaskDir {
 
     pub(crate) fn unchecked(&self) -> Option<Unchecked> {
         serde_json::from_slice(&fs::read(self.0.join(UNCHECKED)).ok()?).ok()
+    }
+
+    pub(crate) fn note_failed_check(&self, failure: &Fingerprint) -> io::Result<()> {
+        fs::write(self.0.join(FAILED_CHECK), serde_json::to_vec(failure)?)
+    }
+
+    /// Returns `None` if no earlier attempt on this machine has noted one.
+    pub(crate) fn failed_check(&self) -> io::Result<Option<Fingerprint>> {
+        let text = disk::found(fs::read(self.0.join(FAILED_CHECK)))?;
+        Ok(text.map(|text| serde_json::from_slice(&text)).transpose()?)
     }
 
     /// Stores the session for the next attempt, in case the logs are gone by then.

@@ -16,7 +16,7 @@ use crate::domain::agent_options::DEFAULT_BACKOFF;
 use crate::domain::cause::cause;
 use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
-use crate::domain::diagnosis::Diagnosis;
+use crate::domain::diagnosis::{CheckProgress, Diagnosis};
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::grounds::{Grounds, Unmet};
 use crate::domain::notation::length_in_words;
@@ -165,16 +165,23 @@ impl Finish {
                         let problem = step.problem.unwrap_or_default();
                         let output = ending.error_detail.as_deref().unwrap_or_default();
                         // The runner of an earlier release has left only the words.
-                        let Grounds { unmet: how, diagnosis, attention, .. } =
+                        let Grounds { unmet: how, diagnosis, progress, attention, .. } =
                             ending.reason.grounds();
                         let how = how.unwrap_or_else(|| stored_text::unmet(&problem));
                         let is_hopeless = is_hopeless(conn, &self.attempt.task_id, &how, output)?;
                         let is_final = is_hopeless
-                            || is_beyond_agent(conn, &self.attempt.task_id, diagnosis.as_ref())?;
+                            || is_beyond_agent(
+                                conn,
+                                &self.attempt.task_id,
+                                diagnosis.as_ref(),
+                                progress,
+                            )?;
                         let grounds = Grounds {
                             unmet: Some(how),
                             is_hopeless,
                             diagnosis,
+                            // It explains why there is no further attempt.
+                            progress: progress.filter(|_| is_final),
                             attention,
                             ..Grounds::default()
                         };
@@ -290,11 +297,12 @@ fn is_beyond_agent(
     conn: &mut AnyConn,
     task_id: &str,
     diagnosis: Option<&Diagnosis>,
+    progress: Option<CheckProgress>,
 ) -> QueryResult<bool> {
     let Some(diagnosis) = diagnosis else { return Ok(false) };
     let settings = stored_settings(conn, task_id)?.filter(|settings| settings.access().is_some());
     let Some(max_runs) = settings.and_then(|settings| {
-        diagnosis.max_runs(settings.has_max_failures(), settings.may_download())
+        diagnosis.max_runs(progress, settings.has_max_failures(), settings.may_download())
     }) else {
         return Ok(false);
     };
