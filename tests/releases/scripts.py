@@ -3,8 +3,10 @@
 Add steps at the end of a script, or add a script. Never change a step, since recordings hold what it got.
 """
 
+import contextlib
 import json
 import re
+import sqlite3
 import sys
 import urllib.error
 import urllib.request
@@ -204,6 +206,54 @@ def merges_and_results(it: Session) -> None:
     it.prints("results", "leasehold list sweep --results --sort=-acc --csv | cut -d, -f1-2")
 
 
+@script("0.7.0")
+def metrics(it: Session) -> None:
+    it.prepare("""echo 'echo "{\\"loss\\": 0.2}"; [ $1 = 3 ] && echo diverged || echo final: 0.5$1' >train.sh""")
+    it.runs("sweep", r"leasehold add -n sweep --each lr=1..3 --metric 'loss=final: (\S+)' -- sh train.sh {lr}")
+    it.prints("best", "leasehold list sweep --results --sort=loss -n 1 --csv | cut -d, -f1-2")
+    it.prints("diverged", """leasehold show sweep.3 --json | grep -c '"loss"'""")
+
+
+def count_attempts(it: Session, step: str, options: str) -> None:
+    """Runs an agent that adds a line to the file `cases` in each attempt. Keeps how it ends, and after how many."""
+    it.prepare(f"leasehold agent claude -n {step} --backoff 1ms {options} 'Make the tests pass'")
+    it.prepare("leasehold worker --until-empty --tick 1s --log error")
+    task = json.loads(it.shell(f"leasehold show {step} --json").stdout)
+    it.keep(step, {"status": task["status"], "attempts": len(it.received())})
+
+
+def prepare_goal(it: Session) -> None:
+    it.prepare(f"""sed -i '2i echo case >>cases' ~/bin/claude; touch cases
+        echo 'n=$(wc -l <cases); echo "$n of 3 tests pass"; [ $n -ge 3 ]' >goal.sh
+        {REPOSITORY}""")
+
+
+@script("0.7.0")
+def goal_check(it: Session) -> None:
+    prepare_goal(it)
+    count_attempts(it, "progress", "--check 'sh goal.sh'")
+
+
+@script("0.9.0")
+def red_base(it: Session) -> None:
+    prepare_goal(it)
+    count_attempts(it, "no-progress", """--check 'echo "failed in $PWD at $(date)"; false'""")
+    it.prepare("leasehold init --no-try --check 'sh goal.sh'")
+    count_attempts(it, "project", "")
+
+
+@script("0.7.0")
+def rows_of_lionagi(it: Session) -> None:
+    it.prepare("leasehold limit set db 1")
+    with contextlib.closing(sqlite3.connect(it.path / "queue.db")) as store, store:
+        store.execute("""
+            INSERT INTO schedule_runs (id, trigger_context, action_kind, action_args, status, chain_depth,
+                fired_at, created_at, queued_at, required_capabilities, execution_target)
+            VALUES ('canvas', '{}', 'workflow', '{"nodes": []}', 'queued', 0, 1, 1, 1, '[]', 'host')""")
+    it.runs("work", "true")
+    it.keep("workflow", it.json("show", "canvas")["status"])
+
+
 @script()
 def http(it: Session) -> None:
     it.prepare(REPOSITORY)
@@ -295,13 +345,15 @@ def mcp(it: Session) -> None:
 def python_program(it: Session, opening: str, steps: dict[str, str]) -> None:
     """Evaluates each expression in one program, which has a `queue`."""
     program = f"""
-import contextlib, json, os, pathlib, leasehold
+import contextlib, csv, json, os, pathlib, leasehold
 with {opening} as queue:
     for step, code in {steps!r}.items():
         try:
             result = {{"json": eval(code)}}
         except leasehold.Error as error:
             result = {{"code": error.code}}
+        except ValueError:
+            result = {{"raises": "ValueError"}}
         print(json.dumps([step, result]), flush=True)
         input()
 """
@@ -341,3 +393,10 @@ def python_local(it: Session) -> None:
         "retry": "queue.wait(queue.retry('a'))['status']",
     }
     python_program(it, "contextlib.nullcontext(leasehold.local())", steps)
+
+
+@script("0.7.0")
+def python_rows(it: Session) -> None:
+    rows = "csv.DictReader(['lr,seed', '0.1,1,', '0.2,2,'])"
+    steps = {"trailing-comma": f"queue.submit_batch(['probe', '{{lr}}'], each={rows})['counts']['total']"}
+    python_program(it, "contextlib.nullcontext(leasehold.local(start_worker=False))", steps)

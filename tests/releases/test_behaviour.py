@@ -1,4 +1,4 @@
-"""Scripts get what they got from each recorded release, except for the corrections in the upgrade guide."""
+"""Scripts get what they got from each recorded release, unless that was a wrong result."""
 
 import fnmatch
 import json
@@ -6,46 +6,58 @@ import os
 import re
 import unittest
 
+from corrections import CORRECTIONS, EARLIER_CHANGES, RULE_SINCE, Correction
 from home import ROOT
 from observe import differences
 from record import BEHAVIOUR, version_of
 from scripts import numbers, observe
 
 
-def corrections(guide):
-    """The patterns in the guide's comments, each with the newest release that it corrects."""
-    found = set()
-    for heading, text in re.findall(r"(?ms)^## From ([^\n]*)\n(.*?)(?=^## |\Z)", guide):
-        for patterns in re.findall(r"(?s)<!-- corrects (.*?) -->", text):
-            newest = max(re.findall(r"\d+\.\d+\.\d+", heading), key=numbers)
-            found |= {(pattern, newest) for pattern in patterns.split()}
-    return found
-
-
-def complaints(recordings, current, guide):
-    listed, used, steps = corrections(guide), set(), {}
+def changes(recordings, current):
+    """Yields each release with a path at which its scripts got something else, and both values."""
+    steps = {}
     for version in sorted(recordings, key=numbers):
         steps |= recordings[version]
         for step, old in steps.items():
             for path, before, now in differences(old, current.get(step), step):
-                excuses = {
-                    (pattern, newest)
-                    for pattern, newest in listed
-                    if numbers(version) <= numbers(newest) and fnmatch.fnmatchcase(path, pattern)
-                }
-                used |= excuses
-                if not excuses:
-                    yield f"{path}: {version} gave {json.dumps(before):.200}, not {json.dumps(now):.200}"
-    yield from (
-        f"the guide corrects {pattern} of {newest}, which is unchanged" for pattern, newest in listed - used
-    )
+                yield version, path, before, now
+
+
+def complaints(recordings, current, corrections, earlier_changes):
+    patterns = {(release, pattern) for release, listed in earlier_changes.items() for pattern in listed}
+    unused = patterns | {(it.release, path) for it in corrections for path in it.right}
+    for version, path, before, now in changes(recordings, current):
+        excuses = {(it.release, path) for it in corrections if path in it.right and it.right[path] == now}
+        if numbers(version) < numbers(RULE_SINCE):
+            excuses |= {(release, it) for release, it in patterns if fnmatch.fnmatchcase(path, it)}
+        excuses = {(release, it) for release, it in excuses if numbers(version) <= numbers(release)}
+        unused -= excuses
+        if not excuses:
+            yield f"{path}: {version} gave {json.dumps(before):.200}, not {json.dumps(now):.200}"
+    yield from (f"{path} of {release} is listed, but no difference fits it" for release, path in unused)
+
+
+def faults_of_guide(guide, corrections):
+    """From RULE_SINCE on, the guide has only steps and corrected results, and it has each correction."""
+    corrected = {}
+    for release, text in re.findall(r"(?ms)^## From (\d+\.\d+\.\d+)\n(.*?)(?=^## |\Z)", guide):
+        loose, *rest = re.split(r"(?m)^### (.*)\n", text)
+        parts = dict(zip(rest[::2], rest[1::2], strict=True))
+        corrected[release] = parts.get("Corrected results", "")
+        has_other = loose.strip() or parts.keys() - {"What to do", "Corrected results"}
+        if has_other and numbers(release) >= numbers(RULE_SINCE):
+            yield f'"From {release}" may have only "What to do" and "Corrected results"'
+    for it in corrections:
+        if f"* {it.item}" not in corrected.get(it.release, ""):
+            yield f'"From {it.release}" lacks the corrected result "{it.item}"'
 
 
 class BehaviourTest(unittest.TestCase):
     def test_scripts_get_the_same(self):
         recordings = {file.stem: json.loads(file.read_text()) for file in sorted(BEHAVIOUR.glob("*.json"))}
         current = observe(os.environ["LEASEHOLD"], ROOT / "python", version_of(ROOT))
-        found = list(complaints(recordings, current, (ROOT / "docs/guides/upgrading.md").read_text()))
+        found = list(complaints(recordings, current, CORRECTIONS, EARLIER_CHANGES))
+        found += faults_of_guide((ROOT / "docs/guides/upgrading.md").read_text(), CORRECTIONS)
         found += [
             f"{step} is in no recording"
             for step in current
@@ -53,24 +65,40 @@ class BehaviourTest(unittest.TestCase):
         ]
         self.assertFalse(found, "see tests/releases/README.md\n" + "\n".join(found))
 
-    def test_every_difference_fails_unless_the_guide_lists_it_for_that_release(self):
+    def test_every_difference_fails_unless_it_is_a_correction_of_that_release(self):
         old = {"exit": 0, "json": {"a": [1], "b": True}, "tasks": [{"args": ["x"], "env": {"A": "1"}}]}
-        guide = "## From 0.3.0 or 0.4.0\n* A step. <!-- corrects s.exit -->\n## From 0.2.0\n"
-        for version, change, listed, count in [
-            ("0.4.0", {}, "", 0),
-            ("0.4.0", {"json": {"a": [1], "b": True, "new": 1}}, "", 0),
-            ("0.4.0", {"tasks": [{"args": ["x"], "env": {"A": "1", "LEASEHOLD_NEW": "1"}}]}, "", 0),
-            ("0.4.0", {"json": {"a": [1, 2], "b": 1}}, "", 2),
-            ("0.4.0", {"json": {"a": [1]}}, "", 1),
-            ("0.4.0", {"tasks": [{"args": ["y"], "env": {"B": "1"}}]}, "", 3),
-            ("0.4.0", {"exit": 1}, "", 1),
-            ("0.2.0", {"exit": 1}, guide, 0),
-            ("0.4.0", {"exit": 1}, guide, 0),
-            ("0.5.0", {"exit": 1}, guide, 2),
-            ("0.4.0", {}, guide, 1),
+        listed = [Correction("0.9.0", "It fails", {"s.exit": 1})]
+        for version, change, corrections, count in [
+            ("0.9.0", {}, [], 0),
+            ("0.9.0", {"json": {"a": [1], "b": True, "new": 1}}, [], 0),
+            ("0.9.0", {"tasks": [{"args": ["x"], "env": {"A": "1", "LEASEHOLD_NEW": "1"}}]}, [], 0),
+            ("0.9.0", {"json": {"a": [1, 2], "b": 1}}, [], 2),
+            ("0.9.0", {"json": {"a": [1]}}, [], 1),
+            ("0.9.0", {"tasks": [{"args": ["y"], "env": {"B": "1"}}]}, [], 3),
+            ("0.9.0", {"exit": 1}, [], 1),
+            ("0.2.0", {"exit": 1}, listed, 0),
+            ("0.9.0", {"exit": 1}, listed, 0),
+            ("0.9.0", {"exit": 2}, listed, 2),
+            ("0.10.0", {"exit": 1}, listed, 2),
+            ("0.9.0", {}, listed, 1),
         ]:
-            found = list(complaints({version: {"s": old}}, {"s": old | change}, listed))
+            found = list(complaints({version: {"s": old}}, {"s": old | change}, corrections, {}))
             self.assertEqual(len(found), count, (version, change, found))
-        self.assertTrue(list(complaints({"0.4.0": {"s": old}}, {}, "")))
-        inherited = {"0.4.0": {"s": old}, "0.5.0": {}}
-        self.assertTrue(list(complaints(inherited, {"s": old | {"exit": 1}}, guide)))
+        self.assertTrue(list(complaints({"0.4.0": {"s": old}}, {}, [], {})))
+
+    def test_a_pattern_excuses_only_releases_before_the_rule(self):
+        old, new = {"s": {"exit": 0}}, {"s": {"exit": 1}}
+        self.assertFalse(list(complaints({"0.8.0": old, "0.9.0": new}, new, [], {"0.8.0": ["s.*"]})))
+        for release in ("0.8.0", "0.9.0"):
+            self.assertTrue(list(complaints({"0.8.0": old, "0.9.0": {}}, new, [], {release: ["s.*"]})))
+
+    def test_the_guide_lists_each_correction_and_no_other_change(self):
+        listed = [Correction("0.9.0", "It fails", {})]
+        good = "## From 0.9.0\n### Corrected results\n* It fails now.\n## From 0.8.0\n* Anything.\n"
+        for guide, count in [
+            (good, 0),
+            (good.replace("Corrected results", "What to do"), 1),
+            (good.replace("Corrected results", "New behaviour"), 2),
+            ("## From 0.10.0\n* It is different.\n" + good, 1),
+        ]:
+            self.assertEqual(len(list(faults_of_guide(guide, listed))), count, guide)
