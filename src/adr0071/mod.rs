@@ -2,12 +2,14 @@
 //!
 //! All calls block. A pass runs its tasks one after another and renews no lease.
 
+mod execute;
 mod pass;
 mod tasks;
 mod worker;
 
 use std::sync::Arc;
 
+pub use execute::{default_execute, execute_with};
 pub use worker::{TickCounts, WorkerCall};
 
 use crate::client::Queue;
@@ -15,6 +17,8 @@ use crate::clock::{Clock, SystemClock};
 use crate::config::Config;
 use crate::domain::ending::{ExecuteError, Execution};
 use crate::domain::run::ClaimedTask;
+#[doc(inline)]
+pub use crate::domain::task::TaskApplication;
 use crate::error::Error;
 use crate::ids::{IdSource, RandomIds};
 use crate::store::{Mode, Query, Store, StoreError, StoreUrl, TestHook};
@@ -23,8 +27,7 @@ use crate::store::{Mode, Query, Store, StoreError, StoreUrl, TestHook};
 ///
 /// ```
 /// use leasehold::Config;
-/// use leasehold::adr0071::StateDb;
-/// use leasehold::domain::task::TaskApplication;
+/// use leasehold::adr0071::{StateDb, TaskApplication};
 ///
 /// let dir = tempfile::tempdir()?;
 /// let url = format!("sqlite:{}", dir.path().join("state.db").display());

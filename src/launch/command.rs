@@ -1,7 +1,9 @@
 //! Turns a claimed task into a command that [`process`](crate::process) can run.
 
+use std::env;
 use std::ffi::OsString;
 use std::os::fd::OwnedFd;
+use std::path::Path;
 use std::time::Duration;
 
 use super::check::{LaunchKind, check_fields, path_command};
@@ -92,6 +94,22 @@ pub struct LaunchSettings {
     pub attempt: AttemptWords,
     /// Whether commands run without an allow-list, if their task is [permitted](TaskSettings::permitted).
     pub run_permitted: bool,
+}
+
+impl LaunchSettings {
+    /// The settings that find `li` as a shell would, in `PATH` and in the active virtual environment, and pass it the URL of
+    /// lionagi's store. By default, the library reads no variable, and looks for `li` only in `/bin` and `/usr/bin`.
+    pub fn from_environment() -> LaunchSettings {
+        let environment = env::var_os("VIRTUAL_ENV").filter(|home| !home.is_empty());
+        LaunchSettings {
+            li: LiSearch {
+                path: env::var_os("PATH"),
+                interpreter: environment.map(|home| Path::new(&home).join("bin/python")),
+            },
+            env: env::vars_os().filter(|(name, _)| is_state_url(name)).collect(),
+            ..LaunchSettings::default()
+        }
+    }
 }
 
 /// Builds the command of a claimed task. `invocation` is the row of the task in lionagi's Studio.

@@ -11,7 +11,7 @@ use leasehold::domain::gpus::{Gpus, IgnoredProcesses, VISIBLE_DEVICES};
 use leasehold::domain::notation;
 use leasehold::domain::notation::seconds;
 use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
-use leasehold::launch::{LaunchSettings, LiSearch};
+use leasehold::launch::LaunchSettings;
 use leasehold::process::Inherit;
 use leasehold::runtime::keeps_leases;
 use leasehold::types::Repositories;
@@ -345,17 +345,6 @@ fn parsed<T: FromStr<Err = String>>(
     })
 }
 
-/// Reads the environment for the library, which never does.
 pub(crate) fn launch_settings() -> LaunchSettings {
-    let python = |home| PathBuf::from(home).join("bin/python");
-    let is_state_url = |name: &OsStr| name.eq_ignore_ascii_case("LIONAGI_STATE_DB_URL");
-    LaunchSettings {
-        li: LiSearch {
-            path: env::var_os("PATH"),
-            interpreter: variable("VIRTUAL_ENV").map(python),
-        },
-        env: env::vars_os().filter(|(name, _)| is_state_url(name)).collect(),
-        run_permitted: true,
-        ..LaunchSettings::default()
-    }
+    LaunchSettings { run_permitted: true, ..LaunchSettings::from_environment() }
 }
