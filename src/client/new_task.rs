@@ -8,6 +8,7 @@ use serde::{Deserialize, Deserializer};
 
 use super::paths::Admitted;
 use super::sizes;
+use crate::agents::Agent;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::capability::DEFAULT_TARGET;
 use crate::domain::contract::Contract;
@@ -19,6 +20,7 @@ use crate::domain::retry::RetryPolicy;
 use crate::domain::settings::{TaskSettings, When, is_traceparent};
 use crate::domain::spec::{NewTaskRefusal, Spec, Words};
 use crate::domain::task::{COMMAND, SubmitRules, TaskApplication, TaskSpec};
+use crate::domain::worktree::WorktreeOptions;
 use crate::store::ops::After;
 
 /// A task to submit. It is checked when it is submitted.
@@ -56,9 +58,53 @@ impl NewTask {
         TaskApplication::new(kind, DEFAULT_TARGET).into()
     }
 
-    /// A coding agent with this prompt.
+    /// A lionagi agent with this prompt: the kind `agent` of ADR-0071.
+    ///
+    /// **It needs lionagi's `li`** on the worker, and stays queued without it. To let a [`Runtime`](crate::Runtime) find it in
+    /// `PATH`, set `launch` to [`LaunchSettings::from_environment`](crate::types::LaunchSettings::from_environment). For a coding
+    /// agent without lionagi, use [`NewTask::claude`] or [`NewTask::codex`].
     pub fn agent(prompt: impl Into<String>) -> NewTask {
         NewTask::new("agent").argument("action_prompt", prompt.into())
+    }
+
+    /// Claude Code with this prompt, as `leasehold agent claude` queues it. Give it a [directory](NewTask::cwd).
+    ///
+    /// In a git repository, the agent edits a worktree of its own, and its work is committed to the branch `leasehold/NAME`. A
+    /// failed attempt is resumed, up to five attempts. The task uses the limit `claude`, which pauses all such tasks while the
+    /// account is out of quota. A [`Spec`] has the other options, such as the model and a check.
+    ///
+    /// A [`Runtime`](crate::Runtime) accepts and runs it after [`allow_agents`](crate::RuntimeConfig::allow_agents). A
+    /// [`Queue`](super::Queue) without a worker needs `claude` among its [`own_kinds`](crate::Config::own_kinds).
+    ///
+    /// ```
+    /// let task = leasehold::NewTask::claude("Fix the flaky login test").cwd("/srv/app").name("login");
+    /// ```
+    pub fn claude(prompt: impl Into<String>) -> NewTask {
+        NewTask::coding_agent("claude", prompt.into())
+    }
+
+    /// As [`NewTask::claude`], with Codex. Its kind and its limit are `codex`.
+    pub fn codex(prompt: impl Into<String>) -> NewTask {
+        NewTask::coding_agent("codex", prompt.into())
+    }
+
+    /// As [`NewTask::claude`], with Gemini CLI. Its kind and its limit are `gemini`.
+    pub fn gemini(prompt: impl Into<String>) -> NewTask {
+        NewTask::coding_agent("gemini", prompt.into())
+    }
+
+    fn coding_agent(kind: &str, prompt: String) -> NewTask {
+        let mut task = NewTask::new(kind).argument("prompt", prompt).uses(kind);
+        task.settings.set_agent_defaults();
+        task.settings.worktree = Some(WorktreeOptions::of_agent());
+        task
+    }
+
+    /// The limit that stands for the account of a built-in coding agent, if the task uses it. A submit creates that limit.
+    pub(super) fn agent_limit(&self) -> Option<&'static str> {
+        let name = Agent::named(&self.app.action_kind)?.name;
+        let is_used = self.app.required_capabilities.contains(&limit::token(name));
+        (is_used && self.settings.agent.is_some()).then_some(name)
     }
 
     /// A program. Workers must allow it by name, and look it up in their `PATH`.

@@ -16,8 +16,8 @@ use crate::domain::status::Status;
 use crate::domain::{limit, payload};
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
-    After, FindLinks, FindOwnLinks, Missing, Submit, SubmitInTurn, SubmitTasks, Submitted, Turn,
-    find_key, is_stored, store_id,
+    After, FindLinks, FindOwnLinks, Missing, SetLimit, Submit, SubmitInTurn, SubmitTasks,
+    Submitted, Turn, find_key, is_stored, missing_limit, store_id,
 };
 use crate::store::{Evidence, HostConnection, Operation, StoreError, write_in};
 
@@ -318,6 +318,13 @@ impl Queue {
             .filter(|name| task.settings.batch.is_none() || !is_batch_limit(name))
             .collect();
         if uses.iter().any(|name| !known.contains(*name)) {
+            if let Some(name) = task.agent_limit()
+                && self.read(missing_limit(vec![name.into()])).await?.is_some()
+            {
+                // Only for an agent that this queue accepts.
+                task.app.check_names(&self.config().submit_rules())?;
+                self.make_limit(name, None).await?;
+            }
             self.check_limits(&uses).await?;
             known.extend(uses.into_iter().map(str::to_owned));
         }
@@ -519,7 +526,13 @@ impl Submitter {
         let shared = &self.queue.shared;
         let mut task = task.into().after_base();
         self.queue.sign(&mut task);
+        let agent_limit = task.agent_limit();
         let mut submit = shared.checked(task)?;
+        if let Some(name) = agent_limit {
+            let create = SetLimit { name: name.into(), slots: None, only_missing: true };
+            let created: Result<_, Error> = write_in(conn, &shared.url, &self.store_id, &create);
+            created?;
+        }
         let limits = submit.spec.required_capabilities.iter();
         let limits: Vec<String> =
             limits.filter_map(|token| limit::of_token(token)).map(str::to_owned).collect();

@@ -7,6 +7,7 @@ use std::thread;
 use std::time::Duration;
 
 use super::Config;
+use crate::agents::Agent;
 use crate::domain::allow::AllowList;
 use crate::domain::claim_plan::DEFAULT_LIMIT;
 use crate::domain::gpus::Gpus;
@@ -143,6 +144,44 @@ impl RuntimeConfig {
         let names: Vec<String> = names.into_iter().map(Into::into).collect();
         let allowed = AllowList::parse(&names.join(","));
         self.queue.allow_commands = self.queue.allow_commands.union(&allowed);
+    }
+
+    /// Accepts and runs tasks of these coding agents: `claude`, `codex` or `gemini`. Each is looked up in `PATH`, and uses the
+    /// login of this process's user. [`NewTask::claude`](crate::NewTask::claude) builds such a task.
+    ///
+    /// ```
+    /// use leasehold::{RuntimeConfig, Supervision};
+    /// let mut config = RuntimeConfig::at("sqlite:queue.db")?;
+    /// config.supervision = Supervision::guardians("/var/lib/my-app");
+    /// config.allow_agents(["claude", "codex"])?;
+    /// # Ok::<_, leasehold::Error>(())
+    /// ```
+    ///
+    /// # Errors
+    /// [`Error::Argument`] for an unknown agent, or unless [`supervision`](Self::supervision) is set to guardians, which keep an
+    /// agent's output and session.
+    pub fn allow_agents<N: AsRef<str>>(
+        &mut self,
+        names: impl IntoIterator<Item = N>,
+    ) -> Result<(), Error> {
+        names.into_iter().try_for_each(|name| Ok(self.allow_agent(name.as_ref())?))
+    }
+
+    fn allow_agent(&mut self, name: &str) -> Result<(), InvalidArgument> {
+        let refusal = |given, rule| InvalidArgument { what: "a coding agent", given, rule };
+        let Some(agent) = Agent::named(name) else {
+            return Err(refusal(format!("{name:?}"), "give claude, codex or gemini"));
+        };
+        if matches!(self.supervision, Supervision::Direct) {
+            let rule = "first set `supervision` to `Supervision::guardians(STATE_DIR)`";
+            return Err(refusal("run without guardians".into(), rule));
+        }
+        let adapters = &mut self.launch.adapters;
+        if !adapters.has(name) {
+            adapters.template(name, agent.command())?;
+            adapters.retry(name, agent.resuming(&agent.command()))?;
+        }
+        Ok(())
     }
 
     #[doc(hidden)]

@@ -27,7 +27,10 @@ pub enum SubmitRefusal {
     #[error(transparent)]
     InvalidKey(#[from] InvalidKey),
     /// The kind is unknown.
-    #[error("unknown action_kind {given}: use one of {known} ('{PLAY_ALIAS}' means 'play')")]
+    #[error(
+        "unknown action_kind {given}: use one of {known} ('{PLAY_ALIAS}' means 'play'){hint}",
+        hint = hint_for_kind(given)
+    )]
     ActionKind {
         /// The value, quoted.
         given: String,
@@ -227,5 +230,15 @@ fn alternatives(given: &str, known: &str) -> String {
             ", or use one of {known}; a command line runs in sh, and a list such as [\"./run.sh\", \"arg\"] does not"
         ),
         _ => format!(", or use one of {known}"),
+    }
+}
+
+/// The library knows the coding agents only on request. `given` is quoted.
+fn hint_for_kind(given: &str) -> &'static str {
+    match given {
+        "'claude'" | "'codex'" | "'gemini'" => {
+            "; a Rust host allows this agent with `RuntimeConfig::allow_agents`, or in `Config::own_kinds`"
+        }
+        _ => "",
     }
 }
