@@ -24,12 +24,14 @@
 //! Workers may die at any moment. To let tasks outlive a worker, set [`RuntimeConfig::supervision`] and call
 //! [`guardian_entry`] first in `main`.
 //!
-//! The crate root has what most programs need. [`client`] has the options and results of the operations of a [`Queue`], and
-//! [`types`] the other types in public signatures. Later releases keep every public path, except those in `leasehold::internal`,
-//! which only the `leasehold` program may use.
+//! The crate root has what most programs need. [`actors`] shows the actors of a worker and how to drive them in a test, and
+//! [`adr0071`] has the functions of lionagi's ADR-0071. [`client`] has the options and results of the operations of a [`Queue`],
+//! and [`types`] the other types in public signatures.
+//!
+//! Later releases keep every public path, except those in `leasehold::internal`, which only the `leasehold` program may use.
 #![warn(missing_docs)]
 
-mod actors;
+pub mod actors;
 pub mod adr0071;
 #[doc(hidden)]
 pub mod agents;
@@ -100,3 +102,8 @@ pub use worktree::preview;
 #[cfg(doctest)]
 #[doc = include_str!("../docs/guides/embedding.md")]
 struct Guide;
+
+/// So is the host in the README.
+#[cfg(doctest)]
+#[doc = include_str!("../README.md")]
+struct Readme;

@@ -61,7 +61,11 @@ PATTERNS = [
         r"\bcommands::",
     ),
     ("Expect a lint with a reason instead of allowing it", r"src/.*\.rs", r"#!?\[(cfg_attr\([^]]*)?allow\("),
-    ("A panic costs an actor", r"src/.*\.rs", r"clippy::(unwrap_used|expect_used|panic)\b"),
+    (
+        "A panic costs an actor",
+        r"src/(?!actors/supervisor/crash\.rs).*\.rs",
+        r"clippy::(unwrap_used|expect_used|panic)\b",
+    ),
     ("Use rustix's fsync, since main.rs replaces that of libc", r"src/.*\.rs", r"\bsync_all\b"),
     ("Use `assert!`, since no build has debug assertions", r"src/.*\.rs", r"\bdebug_assert(_eq|_ne)?!"),
     (

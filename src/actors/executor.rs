@@ -225,6 +225,7 @@ pub(super) fn start(
         let running = Running {
             stop: ctx.address().recipient(),
             renewed: ctx.address().recipient(),
+            panic: ctx.address().recipient(),
             has_deadline: kill_deadline != BootTime::NEVER,
             is_starting: matches!(work, Work::Claimed(..)).into(),
             dies_with_worker,

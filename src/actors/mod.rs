@@ -1,28 +1,39 @@
-//! The actors of a worker: who does what, and when.
+//! The actors of a worker, and what a host needs to drive them in its tests.
+//!
+//! [`Runtime::start`](crate::Runtime::start) starts these actix actors on a thread of their own:
 //!
 //! ```text
-//! SchedulerActor --Tick--> WorkerActor --Beat--> HeartbeatActor --.
-//!                           |  --Reap--> ReaperActor -------------+--> DbActor (their writes)
-//!                           |  --Claim--> ClaimActor -------------'
-//!                           '            `--> ExecutorActor (one per subprocess) --> the task
-//! HeartbeatActor --Renewed, StopTask--> ExecutorActor <--StopTask-- SupervisorActor
-//! SupervisorActor starts them all, and again when one dies.     OutboxActor --> notifications
+//! SchedulerActor ── Tick ──▶ WorkerActor ─┬─▶ HeartbeatActor   renews leases
+//!                                         ├─▶ ReaperActor      requeues tasks whose lease has expired
+//!                                         └─▶ ClaimActor ──▶ ExecutorActor   one per running task
+//! DbActor           serializes their writes
+//! OutboxActor       sends notifications
+//! SupervisorActor   starts them all, and restarts them after a panic
 //! ```
 //!
-//! All actors except DbActor run on one thread. They share the [`State`](state::State), which lists the running tasks and
-//! the adoptions, and records whether the worker is stopping. Most messages therefore carry no data and only wake their
-//! receiver. ExecutorActor is different: it keeps the state of its attempt to itself, and other actors control it with
-//! [messages](orders). No two actors wait for each other.
+//! A host reaches them through a [`Handle`](crate::Handle):
 //!
-//! Each module here is an actor with its helpers below it, except `state`, `services`, `orders` and `recovery`, which several share,
-//! and `awake`, which the supervisor runs.
-//! A handler does little: it calls a pure function of [`domain`](crate::domain) or one operation of the store.
+//! * [`Handle::tick`](crate::Handle::tick) sends a `Tick`, and returns what it did. Turn off
+//!   [`own_ticks`](crate::RuntimeConfig::own_ticks) if nothing else should send one.
+//! * [`Handle::crash`](crate::Handle::crash) makes an actor panic, and returns when it has been restarted.
+//! * [`Runtime::start_with_clock`](crate::Runtime::start_with_clock) gives them a [`Clock`], such as a [`ManualClock`].
+
+// All actors except DbActor run on one thread. They share the `State`, which lists the running tasks and the adoptions, and
+// records whether the worker is stopping. Most messages therefore carry no data and only wake their receiver. ExecutorActor is
+// different: it keeps the state of its attempt to itself, and other actors control it with the messages of `orders`. No two
+// actors wait for each other.
+//
+// Each module here is an actor with its helpers below it, except `state`, `services`, `orders` and `recovery`, which several
+// share, `awake`, which the supervisor runs, and `name` and `manual_clock`, which are for hosts. A handler does little: it calls a
+// pure function of `domain` or one operation of the store.
 
 mod awake;
 pub(crate) mod claim;
 pub(crate) mod db;
 pub(crate) mod executor;
 pub(crate) mod heartbeat;
+mod manual_clock;
+mod name;
 mod orders;
 pub(crate) mod outbox;
 pub(crate) mod reaper;
@@ -38,6 +49,11 @@ mod tests;
 
 use actix::Message;
 
+pub use manual_clock::ManualClock;
+pub use name::ActorName;
+
+#[doc(inline)]
+pub use crate::clock::Clock;
 use crate::domain::run::Attempt;
 use crate::store::StoreError;
 

@@ -26,3 +26,8 @@ pub(crate) enum StopTask {
 pub(crate) struct Renewed {
     pub kill_deadline: BootTime,
 }
+
+/// Makes its receiver panic. Every actor that the supervisor restarts handles it, for the tests of hosts.
+#[derive(Debug, Clone, Copy, Message)]
+#[rtype(result = "()")]
+pub(crate) struct Panic;

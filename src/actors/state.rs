@@ -18,7 +18,7 @@ use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, warn};
 
 use super::ChildDown;
-use super::orders::{Renewed, StopTask};
+use super::orders::{Panic, Renewed, StopTask};
 use super::services::Services;
 use crate::domain::clocks::{JumpGuard, Look};
 use crate::domain::run::Attempt;
@@ -51,9 +51,10 @@ pub struct Ticked {
 
 /// A task that has an executor.
 pub(crate) struct Running {
-    /// The address of its executor, for each of the two messages.
+    /// The address of its executor, for each of its messages.
     pub stop: Recipient<StopTask>,
     pub renewed: Recipient<Renewed>,
+    pub panic: Recipient<Panic>,
     /// False for a kept lease.
     pub has_deadline: bool,
     /// No other worker can adopt it.
@@ -312,6 +313,24 @@ impl State {
     /// Whether some running task is killed unless its lease is renewed.
     pub fn has_deadlines(&self) -> bool {
         self.running.borrow().values().any(|task| task.has_deadline)
+    }
+
+    /// Whether a task is being claimed or adopted, or its process is being started.
+    pub fn is_starting(&self, task_id: &str) -> bool {
+        let running = self.running.borrow();
+        self.claiming.borrow().contains(task_id)
+            || self
+                .adopting
+                .borrow()
+                .iter()
+                .any(|(it, is_frozen)| it.task_id == task_id && !is_frozen)
+            || running.iter().any(|(it, task)| it.task_id == task_id && task.is_starting.get())
+    }
+
+    /// The executor of a task.
+    pub fn executor_of(&self, task_id: &str) -> Option<Recipient<Panic>> {
+        let running = self.running.borrow();
+        running.iter().find(|(it, _)| it.task_id == task_id).map(|(_, task)| task.panic.clone())
     }
 
     /// Sends the new kill deadline to the executor of `attempt`, if it still has one.

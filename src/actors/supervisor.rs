@@ -1,5 +1,7 @@
 //! Starts all other actors, and again when one dies. Running tasks do not notice.
 
+pub(crate) mod crash;
+
 use std::collections::HashMap;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -9,9 +11,9 @@ use std::time::{Duration, Instant};
 use actix::fut::wrap_future;
 use actix::{
     Actor, ActorContext, ActorFutureExt, Addr, Arbiter, AsyncContext, Context, Handler, Message,
-    ResponseFuture,
+    Recipient, ResponseFuture,
 };
-use tokio::sync::oneshot;
+use tokio::sync::{Notify, oneshot};
 use tracing::{Instrument, error, info, warn};
 
 use super::awake::keep_awake;
@@ -23,6 +25,7 @@ use super::executor::retention::remove_old_logs;
 use super::executor::sharing::share_output;
 use super::executor::worktrees;
 use super::heartbeat::HeartbeatActor;
+use super::orders::Panic;
 use super::outbox::OutboxActor;
 use super::outbox::announcer;
 use super::reaper::ReaperActor;
@@ -31,7 +34,7 @@ use super::scheduler::SchedulerActor;
 use super::state::exit::ExitReason;
 use super::state::{Activity, State, Ticked};
 use super::worker::{Steps, Tick, WorkerActor};
-use super::{Child, ChildDown, DeathWatch};
+use super::{ActorName, Child, ChildDown, DeathWatch};
 use crate::domain::restart::RestartBudget;
 use crate::domain::run::Attempt;
 use crate::store::{Store, StoreError};
@@ -51,15 +54,23 @@ pub(crate) struct SupervisorActor {
     open: Box<dyn Fn() -> Store>,
     writer_thread: Arbiter,
     /// The writer outlives restarts of the others.
-    has_writer: bool,
+    writer: Option<Recipient<Panic>>,
     worker: Option<Addr<WorkerActor>>,
-    /// The actors of this start. Each ends when its sender is dropped. The first one keeps leases, the second sends
-    /// notifications.
-    actors: Vec<oneshot::Sender<()>>,
+    /// The actors of this start. The first one keeps leases, the second sends notifications.
+    actors: Vec<Started>,
     incarnation: u64,
     budget: RestartBudget,
     /// How often the executor of a task has died.
     executor_deaths: HashMap<Attempt, u32>,
+    /// Notifies when a dead actor has been replaced, or the task of a dead executor has been dealt with.
+    restarted: Rc<Notify>,
+}
+
+/// A running actor. It ends when this is dropped.
+struct Started {
+    name: ActorName,
+    panic: Recipient<Panic>,
+    _keeps_running: oneshot::Sender<()>,
 }
 
 /// Asks whether the actors still answer.
@@ -74,55 +85,60 @@ impl SupervisorActor {
             state,
             open,
             writer_thread: Arbiter::new(),
-            has_writer: false,
+            writer: None,
             worker: None,
             actors: Vec::new(),
             incarnation: 0,
             executor_deaths: HashMap::new(),
+            restarted: Rc::default(),
         }
     }
 
     /// Starts the actors. They keep no durable state, so all of them start again when one has died.
     fn start_actors(&mut self) {
         self.stop_actors();
-        if !self.has_writer {
+        if self.writer.is_none() {
             let (store, services) = ((self.open)(), Arc::clone(&self.state.services));
             let watch = DeathWatch { supervisor: self.state.supervisor.clone(), child: Child::Db };
-            DbActor::start_in_arbiter(&self.writer_thread.handle(), move |_| {
+            let writer = DbActor::start_in_arbiter(&self.writer_thread.handle(), move |_| {
                 DbActor::new(services, store, watch)
             });
-            self.has_writer = true;
+            self.writer = Some(writer.recipient());
         }
-        let heartbeat = self.start_actor("heartbeat", HeartbeatActor::new);
-        self.start_actor("outbox", OutboxActor::new);
-        let reaper = self.start_actor("reaper", ReaperActor::new);
-        let claim = self.start_actor("claim", ClaimActor::new);
-        let worker = self.start_actor("worker", |state, watch| {
+        let heartbeat = self.start_actor(ActorName::Heartbeat, HeartbeatActor::new);
+        self.start_actor(ActorName::Outbox, OutboxActor::new);
+        let reaper = self.start_actor(ActorName::Reaper, ReaperActor::new);
+        let claim = self.start_actor(ActorName::Claim, ClaimActor::new);
+        let worker = self.start_actor(ActorName::Worker, |state, watch| {
             WorkerActor::new(Steps { state, heartbeat, reaper, claim }, watch)
         });
         self.worker = Some(worker.clone());
         let worker = worker.recipient();
-        self.start_actor("scheduler", |state, watch| SchedulerActor::new(state, worker, watch));
+        self.start_actor(ActorName::Scheduler, |state, watch| {
+            SchedulerActor::new(state, worker, watch)
+        });
         // After a restart during the shutdown, some of them are not needed any more.
         if self.state.is_stopping.get() {
             self.actors.truncate(if self.state.stop_grace.get().is_some() { 1 } else { 2 });
         }
     }
 
-    fn start_actor<A: Actor<Context = Context<A>>>(
+    fn start_actor<A: Actor<Context = Context<A>> + Handler<Panic>>(
         &mut self,
-        name: &'static str,
+        name: ActorName,
         new: impl FnOnce(Rc<State>, DeathWatch) -> A,
     ) -> Addr<A> {
         let (sender, dropped) = oneshot::channel::<()>();
-        self.actors.push(sender);
         let state = Rc::clone(&self.state);
-        let child = Child::Named { name, incarnation: self.incarnation };
+        let child = Child::Named { name: name.label(), incarnation: self.incarnation };
         let watch = DeathWatch { supervisor: state.supervisor.clone(), child };
-        A::create(|ctx| {
+        let address = A::create(|ctx| {
             ctx.spawn(wrap_future::<_, A>(dropped).map(|_, _, ctx| ctx.stop()));
             new(state, watch)
-        })
+        });
+        let panic = address.clone().recipient();
+        self.actors.push(Started { name, panic, _keeps_running: sender });
+        address
     }
 
     fn stop_actors(&mut self) {
@@ -139,6 +155,7 @@ impl SupervisorActor {
                 ctx.run_later(delay, |supervisor, _| {
                     supervisor.start_actors();
                     info!("restarted");
+                    supervisor.restarted.notify_waiters();
                 });
             }
             None => {
@@ -159,15 +176,17 @@ impl SupervisorActor {
             error!(task_id = %attempt.task_id, "an executor died, its task was stopped");
             let why = "the executor of this task died; its process group was killed";
             finish_without_executor(state, attempt, exception(why));
+            self.restarted.notify_waiters();
         } else {
             let deaths = self.executor_deaths.entry(attempt.clone()).or_default();
             *deaths += 1;
-            actix::spawn(readopt(
-                Rc::clone(state),
-                attempt,
-                *deaths,
-                state.begin(Activity::Finish),
-            ));
+            let adoption =
+                readopt(Rc::clone(state), attempt, *deaths, state.begin(Activity::Finish));
+            let restarted = Rc::clone(&self.restarted);
+            actix::spawn(async move {
+                adoption.await;
+                restarted.notify_waiters();
+            });
         }
     }
 
@@ -245,7 +264,7 @@ impl Handler<ChildDown> for SupervisorActor {
             _ if self.state.exit.get().is_some() => {}
             Child::Executor(attempt) => self.executor_died(attempt),
             Child::Db => {
-                self.has_writer = false;
+                self.writer = None;
                 self.restart("db", down.panicked, ctx);
             }
             Child::Named { incarnation, .. } if incarnation != self.incarnation => {}

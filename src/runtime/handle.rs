@@ -6,14 +6,16 @@ use std::time::Duration;
 use actix::Addr;
 use tokio::sync::broadcast;
 
+use crate::actors::ActorName;
 use crate::actors::outbox::announcer;
 use crate::actors::services::Services;
 use crate::actors::state::{TaskEnded, Ticked};
+use crate::actors::supervisor::crash::{Crash, Crashed};
 use crate::actors::supervisor::{
     AreYouThere, Shutdown, SupervisorActor, TickNow, WhenGone, WhenIdle,
 };
 use crate::client::{Queue, sleep};
-use crate::error::Error;
+use crate::error::{Error, InvalidArgument};
 use crate::store::StoreError;
 use crate::store::ops::Outstanding;
 
@@ -58,7 +60,8 @@ impl Handle {
         self.endings.subscribe()
     }
 
-    /// Looks at the whole queue now, and returns when all possible claims are done.
+    /// Sends WorkerActor a `Tick`: a heartbeat, a reaping pass, and claims from the whole queue. Returns when all possible claims
+    /// are done. The claimed tasks are still running then.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be used.
@@ -71,6 +74,38 @@ impl Handle {
             }
         }
         Err(StoreError::Interrupted.into())
+    }
+
+    /// Makes an actor panic, and returns when SupervisorActor has restarted it. This is for testing a host.
+    ///
+    /// Running tasks do not notice. The exception is a task without a [guardian](crate::Supervision::guardians), which fails
+    /// when its own executor dies. A crash counts like any other towards [`restarts`](crate::RuntimeConfig::restarts), and a task
+    /// whose executors keep dying fails too.
+    ///
+    /// # Errors
+    /// * [`Error::Argument`] for the executor of a task that this worker has not claimed, so [tick](Handle::tick) first. Also if
+    ///   the program was built with `panic = "abort"`.
+    /// * [`Error::Store`] when the worker has ended, perhaps after too many crashes.
+    pub async fn crash(&self, actor: ActorName) -> Result<(), Error> {
+        self.services.reader.check_process()?;
+        let refusal = |rule| InvalidArgument {
+            what: "the actor to crash",
+            given: format!("{actor:?}"),
+            rule,
+        };
+        if cfg!(panic = "abort") {
+            return Err(refusal("with panic = \"abort\", that would end the program").into());
+        }
+        loop {
+            match self.supervisor.send(Crash(actor.clone())).await.map_err(StoreError::from)? {
+                Crashed::Restarted => return Ok(()),
+                Crashed::NotYet => sleep(TRY_AGAIN).await,
+                Crashed::NotRunning => {
+                    let rule = "it is not running on this worker; a task has an executor from its claim to its end";
+                    return Err(refusal(rule).into());
+                }
+            }
+        }
     }
 
     /// Returns once the actors have answered. It waits for ever if they hang, which a watchdog can notice.

@@ -166,6 +166,28 @@ impl Runtime {
         Runtime::assemble(config, Outside::default(), options)
     }
 
+    /// As [`Runtime::start`], with the host's own clock, such as a [`ManualClock`](crate::actors::ManualClock) in a test.
+    ///
+    /// The clock decides when delayed tasks, retries and schedules are due, and when leases expire. The timeout of a running task
+    /// is always real time.
+    ///
+    /// # Errors
+    /// As [`Runtime::start`], and [`Error::Argument`] for a store on PostgreSQL, where the server's clock decides.
+    pub fn start_with_clock(
+        config: RuntimeConfig,
+        clock: impl Clock + 'static,
+    ) -> Result<Runtime, Error> {
+        if matches!(config.store, StoreUrl::Postgres(_)) {
+            return Err(InvalidArgument {
+                what: "the host's own clock",
+                given: "used with PostgreSQL".into(),
+                rule: "workers follow the server's clock there, so use a SQLite store",
+            }
+            .into());
+        }
+        Runtime::start_with(config, Outside { clock: Some(Arc::new(clock)), ..Outside::default() })
+    }
+
     /// As [`Runtime::start`], with a clock, ids, a launcher or a test_hook of the caller's own.
     ///
     /// # Errors

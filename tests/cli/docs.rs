@@ -227,6 +227,10 @@ fn toml_examples_in_the_docs_are_valid_settings() {
         let text = read(&page);
         let written = written.captures_iter(&text).map(|found| found[1].to_owned());
         for example in blocks(&text, "toml").into_iter().chain(written) {
+            // `.ci/embedding` builds a crate with this one.
+            if example.starts_with("[dependencies]") {
+                continue;
+            }
             count += 1;
             fs::write(desk.file("example.toml"), &example).unwrap();
             let of_user = desk.run("leasehold --config ~/example.toml config");

@@ -1,5 +1,6 @@
 //! Host programs that run a worker inside their own process, on every engine.
 
+mod actors;
 mod adapters;
 mod process;
 mod studio;

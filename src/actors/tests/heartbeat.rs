@@ -24,6 +24,7 @@ async fn with_task(stage: &Stage) -> Task {
     let running = Running {
         stop,
         renewed,
+        panic: probe(|| ()).0,
         has_deadline: true,
         dies_with_worker: false,
         is_starting: false.into(),
