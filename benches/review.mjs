@@ -1,5 +1,5 @@
 // Times the review pages of a diff with 10 files and of one with 300 files and 50,000 lines, in Chromium.
-// Usage, after `npm ci` in tests/web: LEASEHOLD=target/release/leasehold node benches/review.mjs
+// Usage, after `npm ci` in tests/web: LEASEHOLD=target/dist/leasehold node benches/review.mjs
 //
 // A page is ready when it has loaded, and its first file has its colours and its expandable context. The goal is a ratio of at most 3.
 import { launch } from '../tests/web/browser.js';
