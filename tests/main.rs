@@ -28,5 +28,5 @@ use fuzz::checks::guardian::{domain, process};
 const PROGRAM: &str = env!("CARGO_BIN_EXE_leasehold");
 
 fn is_release_build() -> bool {
-    PROGRAM.ends_with("/release/leasehold") || PROGRAM.ends_with("/dist/leasehold")
+    PROGRAM.ends_with("/dist/leasehold")
 }
