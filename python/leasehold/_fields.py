@@ -42,14 +42,22 @@ def parameters(each: Any) -> object:
         return {name: _column(f"each[{name!r}]", values) for name, values in each.items()}
     if not _is_list(each):
         raise _wrong_type("each", each, "a dict of iterables or an iterable of dicts")
-    rows = [_without_empty_surplus(row) for row in _bounded("each", each)]
+    is_csv = isinstance(each, csv.DictReader)
+    rows = [_cells(f"each[{index}]", row) for index, row in enumerate(_bounded("each", each))]
+    # A header that ends in a comma has a column without a name.
+    if all(_is_blank(row.get("")) for row in rows):
+        for row in rows:
+            row.pop("", None)
+    encoded = []
     for index, row in enumerate(rows):
-        # `csv.DictReader` puts surplus cells under the key None, and gives missing ones the value None.
-        if isinstance(row, Mapping) and None in row:
-            raise ValueError(f"each[{index}] has more cells than the header")
-        if isinstance(each, csv.DictReader) and isinstance(row, Mapping) and None in row.values():
+        # Spreadsheets save an empty row as a line of commas.
+        if is_csv and all(map(_is_blank, row.values())):
+            continue
+        # `csv.DictReader` gives missing cells the value None.
+        if is_csv and None in row.values():
             raise ValueError(f"each[{index}] has fewer cells than the header")
-    return [_row(f"each[{index}]", row) for index, row in enumerate(rows)]
+        encoded.append({name: _value(f"each[{index}][{name!r}]", value) for name, value in row.items()})
+    return encoded
 
 
 def task_id(task: object) -> str:
@@ -147,23 +155,24 @@ def _column(name: str, values: object) -> list[str]:
     return [_value(f"{name}[{index}]", value) for index, value in enumerate(_bounded(name, values))]
 
 
-def _without_empty_surplus(row: object) -> object:
-    """Drops the empty cells without a column name, which a comma at the end of a line of CSV leaves."""
+def _cells(name: str, row: object) -> dict[Any, object]:
+    """Returns a row without a byte order mark, and without the empty cells after a comma at the end of its line."""
     if not isinstance(row, Mapping):
-        return row
-    return {column: value for column, value in row.items() if column not in (None, "") or not _is_blank(value)}
+        raise _wrong_type(name, row, "a dict")
+    cells = {
+        column.removeprefix("\ufeff") if isinstance(column, str) else column: value
+        for column, value in row.items()
+    }
+    # `csv.DictReader` puts surplus cells under the key None.
+    if not _is_blank(cells.pop(None, None)):
+        raise ValueError(f"{name} has more cells than the header")
+    return cells
 
 
 def _is_blank(cells: object) -> bool:
     if isinstance(cells, list):
         return all(map(_is_blank, cells))
     return cells is None or isinstance(cells, str) and not cells.strip()
-
-
-def _row(name: str, row: object) -> dict[str, str]:
-    if not isinstance(row, Mapping):
-        raise _wrong_type(name, row, "a dict")
-    return {column: _value(f"{name}[{column!r}]", value) for column, value in row.items()}
 
 
 def _bounded(name: str, items: Any) -> list[object]:

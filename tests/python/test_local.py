@@ -269,14 +269,17 @@ class LocalTest(FreshHome):
         for line, problem in (("1,Fix it, but quickly", "more cells"), ("1,a,,b", "more cells"), ("1", "fewer cells")):
             ragged = csv.DictReader(["id,prompt", line])
             self.assertRaisesRegex(ValueError, problem, queue.submit_batch, ["echo", "{prompt}"], each=ragged)
+        unnamed = csv.DictReader([",prompt", "0,Fix it"])
+        self.assertRaisesRegex(leasehold.Error, "cannot name a column", queue.submit_batch, "true", each=unnamed)
 
     def test_each_ignores_empty_surplus_cells_as_the_command_line_does(self) -> None:
         queue = leasehold.local(start_worker=False)
-        for header in ("lr,seed", "lr,seed,", "lr,seed,,"):
+        for header in ("lr,seed", "lr,seed,", "lr,seed,,", "\ufefflr,seed"):
             lines = [header, "0.1,1,", "0.2,, ,", "0.3,3"]
-            Path("rows.csv").write_text("\n".join(lines))
+            saved = [*lines[:2], ",", *lines[2:], ",,"]
+            Path("rows.csv").write_text("\n".join(saved), encoding="utf-8")
             cli("add", "--name", "file", "--each", "rows.csv", "--", "echo", "{lr}", "{seed}")
-            queue.submit_batch(["echo", "{lr}", "{seed}"], each=csv.DictReader(lines), name="reader")
+            queue.submit_batch(["echo", "{lr}", "{seed}"], each=csv.DictReader(saved), name="reader")
             queue.submit_batch(["echo", "{lr}", "{seed}"], each=list(csv.DictReader(lines)), name="list")
             for name in ("file", "reader", "list"):
                 rows = sorted(tuple(task["batch"]["parameters"].values()) for task in queue.list(batch=name))

@@ -30,6 +30,7 @@ CORRECTIONS = [
         "Python's `each` ignores empty cells",
         {"python_rows/trailing-comma.raises": "<absent>"},
     ),
+    Correction("0.9.0", "Python's `each` skips the empty rows", {"python_rows/empty-row.json": 1}),
     Correction("0.9.0", "A `workflow` row without a plan", {"rows_of_lionagi/workflow": "queued"}),
 ]
 

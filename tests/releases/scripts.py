@@ -397,6 +397,9 @@ def python_local(it: Session) -> None:
 
 @script("0.7.0")
 def python_rows(it: Session) -> None:
-    rows = "csv.DictReader(['lr,seed', '0.1,1,', '0.2,2,'])"
-    steps = {"trailing-comma": f"queue.submit_batch(['probe', '{{lr}}'], each={rows})['counts']['total']"}
+    submit = "queue.submit_batch(['probe', '{{lr}}'], each=csv.DictReader({}))['counts']['total']"
+    steps = {
+        "trailing-comma": submit.format(["lr,seed", "0.1,1,", "0.2,2,"]),
+        "empty-row": submit.format(["lr,seed", "0.1,1", ","]),
+    }
     python_program(it, "contextlib.nullcontext(leasehold.local(start_worker=False))", steps)
