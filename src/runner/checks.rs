@@ -3,6 +3,7 @@
 use std::io;
 use std::time::{Duration, Instant};
 
+use super::fingerprint::fingerprint_in;
 use super::process::{Limits, StepResult};
 use super::script::{ScriptCheck, ScriptTree, line_of};
 use super::setup::SETUP_TIMEOUT;
@@ -50,10 +51,8 @@ impl Runner {
         self.findings.check_bytes = result.as_ref().map_or([0; 2], |result| result.bytes);
         let tails = result.as_mut().map_or(Vec::new(), |result| std::mem::take(&mut result.tails));
         let failure = failure_of(result)?;
-        self.fingerprint = failure
-            .clone()
-            .zip(tree)
-            .map(|(end, tree)| Fingerprint::of(end, &tails, &tree.path.to_string_lossy()));
+        self.fingerprint =
+            failure.clone().zip(tree).map(|(end, tree)| fingerprint_in(tree, end, &tails));
         tree.iter()
             .filter(|_| failure.is_none())
             .for_each(|tree| self.forget_red_bases(tree, check));

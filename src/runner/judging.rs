@@ -8,7 +8,7 @@ use super::diagnosis::{Diagnosed, Experiment};
 use super::script::{ScriptTree, line_of};
 use super::worktree::Unready;
 use super::{FAILED, Runner, StepsOutcome, say, task_dir};
-use crate::domain::check_progress::{Fingerprint, progress};
+use crate::domain::check_progress::{FailedCheck, Fingerprint, progress};
 use crate::domain::diagnosis::{CheckProgress, Diagnosis};
 use crate::domain::grounds::{CommandEnd, Unmet};
 use crate::process::End;
@@ -181,7 +181,7 @@ impl Runner {
                     return Ok(None);
                 }
                 if let Some(first) = failure.fingerprint.filter(|_| wanted.has_own_check) {
-                    match compare_with_earlier(&first, &found) {
+                    match compare_with_earlier(files, &first, &found) {
                         Ok(progress) => self.findings.progress = progress,
                         Err(error) => say(&format!("cannot compare the failed checks: {error}")),
                     }
@@ -200,6 +200,7 @@ impl Runner {
 
 /// Returns the progress on a check that also fails on the base, and notes its failure for the next attempt.
 fn compare_with_earlier(
+    files: &str,
     first: &Fingerprint,
     found: &Diagnosed,
 ) -> io::Result<Option<CheckProgress>> {
@@ -208,8 +209,9 @@ fn compare_with_earlier(
     else {
         return Ok(None);
     };
+    let attempt = FailedCheck { files: files.into(), fingerprint: repeat.clone() };
+    // The new note also replaces one that cannot be read.
     let last = directory.failed_check();
-    directory.note_failed_check(repeat)?;
-    let earlier: Vec<Fingerprint> = found.on_bases.iter().cloned().chain(last?).collect();
-    Ok(Some(progress(first, repeat, &earlier)))
+    directory.note_failed_check(&attempt)?;
+    Ok(Some(progress(&attempt, first, &found.on_bases, last?.as_ref())))
 }

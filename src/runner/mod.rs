@@ -10,6 +10,7 @@ pub(crate) mod artifact;
 mod checks;
 mod copies;
 mod diagnosis;
+mod fingerprint;
 mod interruption;
 mod judging;
 mod merge;

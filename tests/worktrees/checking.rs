@@ -192,6 +192,7 @@ fn a_tasks_own_check_buys_up_to_five_attempts_while_they_make_progress() {
                 "failed",
                 2,
             ),
+            ("shifted", "echo a:$(grep -n a a) fails; false", "sed -i '1i #' a", "failed", 2),
             ("endless", "wc -l <a; false", "echo >>a", "failed", 5),
         ] {
             let problem = repo.agent(name, &["--check", check], script);

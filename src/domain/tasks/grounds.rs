@@ -148,7 +148,10 @@ impl Grounds {
                 "; it does not start, so fix it or reply with --check or --setup".into()
             }
             Some(diagnosis) if self.progress == Some(CheckProgress::Stalled) => {
-                format!("; {}, and the last attempt made no progress", diagnosis.in_words())
+                format!(
+                    "; {}, and shows no progress (--max-failures allows more attempts)",
+                    diagnosis.in_words()
+                )
             }
             Some(diagnosis) if !diagnosis.is_pass() => format!("; {}", diagnosis.in_words()),
             _ => String::new(),

@@ -11,7 +11,7 @@ use tracing::warn;
 
 use super::names::directory_name;
 use crate::agents::{Turn, Unchecked, UsageLimit, is_session, li};
-use crate::domain::check_progress::Fingerprint;
+use crate::domain::check_progress::FailedCheck;
 use crate::domain::diagnosis::CheckProgress;
 use crate::domain::grounds::{StartFault, Unmet};
 use crate::domain::json::Map;
@@ -200,12 +200,12 @@ impl TaskDir {
         serde_json::from_slice(&fs::read(self.0.join(UNCHECKED)).ok()?).ok()
     }
 
-    pub(crate) fn note_failed_check(&self, failure: &Fingerprint) -> io::Result<()> {
+    pub(crate) fn note_failed_check(&self, failure: &FailedCheck) -> io::Result<()> {
         fs::write(self.0.join(FAILED_CHECK), serde_json::to_vec(failure)?)
     }
 
     /// Returns `None` if no earlier attempt on this machine has noted one.
-    pub(crate) fn failed_check(&self) -> io::Result<Option<Fingerprint>> {
+    pub(crate) fn failed_check(&self) -> io::Result<Option<FailedCheck>> {
         let text = disk::found(fs::read(self.0.join(FAILED_CHECK)))?;
         Ok(text.map(|text| serde_json::from_slice(&text)).transpose()?)
     }
