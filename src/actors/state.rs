@@ -41,7 +41,7 @@ pub struct TaskEnded {
 /// What a tick did.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Ticked {
-    /// Tasks that went back to the queue because their lease had expired.
+    /// Tasks that went back to the queue because their lease had expired, and tasks that have become due.
     pub requeued: usize,
     /// Tasks that failed because their leases had expired too often.
     pub failed: usize,

@@ -11,7 +11,8 @@ use crate::process::direct::run_to_end;
 /// Runs a task as lionagi does: builds its command line, starts it in this directory, and waits for it.
 ///
 /// Like lionagi's function, it looks for `li` in `PATH` and in the active virtual environment, and runs a task of kind `command`
-/// only if `LIONAGI_SCHEDULER_COMMAND_ALLOWLIST` names its program. [`execute_with`] takes these settings as an argument.
+/// only if `LIONAGI_SCHEDULER_COMMAND_ALLOWLIST` names its program. [`execute_with`] takes these settings as an argument. The ADR has
+/// no kind `command`, so a submit accepts it only if [`Config::allow_commands`](crate::Config::allow_commands) has the program.
 ///
 /// ```
 /// use leasehold::Config;

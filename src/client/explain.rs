@@ -122,6 +122,10 @@ impl Queue {
         };
         let interrupted = self.interrupted(tasks).await?;
         let findings = |task: &Run| {
+            // Nothing else about such a row matters.
+            if let Some(unclaimed) = unclaimed_workflow(task) {
+                return vec![unclaimed];
+            }
             let lost = lost.remove(&task.id);
             let is_interrupted = interrupted.contains(&task.id);
             let view = View { is_interrupted, ..view(task, &circumstances) };
@@ -157,9 +161,7 @@ impl Queue {
                     it.short.words = "no answer from the model, parked until".into()
                 });
             }
-            let first =
-                unclaimed_workflow(task).into_iter().chain(pauses.remove(&task.id)).chain(lost);
-            first.chain(found).chain(others).collect()
+            pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())
     }

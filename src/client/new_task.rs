@@ -69,8 +69,11 @@ impl NewTask {
 
     /// Claude Code with this prompt, as `leasehold agent claude` queues it. Give it a [directory](NewTask::cwd).
     ///
-    /// In a git repository, the agent edits a worktree of its own, and its work is committed to the branch `leasehold/NAME`. A
-    /// failed attempt is resumed, up to five attempts. The task uses the limit `claude`, which pauses all such tasks while the
+    /// In a git repository, the agent edits a worktree of its own, and its work is committed to a branch, which
+    /// [`Queue::worktree`](super::Queue::worktree) names. Elsewhere it edits the directory itself, unless you add
+    /// [`worktree`](NewTask::worktree), which makes that an error.
+    ///
+    /// A failed attempt is resumed, up to five attempts. The task uses the limit `claude`, which pauses all such tasks while the
     /// account is out of quota. A [`Spec`] has the other options, such as the model and a check.
     ///
     /// A [`Runtime`](crate::Runtime) accepts and runs it after [`allow_agents`](crate::RuntimeConfig::allow_agents). A

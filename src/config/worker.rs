@@ -1,8 +1,9 @@
 //! The settings of a worker.
 
 use std::collections::BTreeMap;
+use std::env;
 use std::num::NonZero;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::Duration;
 
@@ -18,7 +19,7 @@ use crate::error::{Error, InvalidArgument};
 use crate::guardian::{DEFAULT_LOG_CAP, Retention};
 use crate::launch::LaunchSettings;
 use crate::notify::NotifyConfig;
-use crate::process::GuardianProgram;
+use crate::process::{GuardianProgram, check_program};
 use crate::store::StoreUrl;
 
 /// What happens to running tasks when the worker dies.
@@ -149,7 +150,7 @@ impl RuntimeConfig {
     /// Accepts and runs tasks of these coding agents: `claude`, `codex` or `gemini`. Each is looked up in `PATH`, and uses the
     /// login of this process's user. [`NewTask::claude`](crate::NewTask::claude) builds such a task.
     ///
-    /// ```
+    /// ```no_run
     /// use leasehold::{RuntimeConfig, Supervision};
     /// let mut config = RuntimeConfig::at("sqlite:queue.db")?;
     /// config.supervision = Supervision::guardians("/var/lib/my-app");
@@ -158,8 +159,8 @@ impl RuntimeConfig {
     /// ```
     ///
     /// # Errors
-    /// [`Error::Argument`] for an unknown agent, or unless [`supervision`](Self::supervision) is set to guardians, which keep an
-    /// agent's output and session.
+    /// [`Error::Argument`] for an agent that is unknown or not installed. Also unless [`supervision`](Self::supervision) is set
+    /// to guardians, which keep an agent's output and session.
     pub fn allow_agents<N: AsRef<str>>(
         &mut self,
         names: impl IntoIterator<Item = N>,
@@ -178,6 +179,14 @@ impl RuntimeConfig {
         }
         let adapters = &mut self.launch.adapters;
         if !adapters.has(name) {
+            // Otherwise its tasks would wait for hours for somebody to install it.
+            let path = env::var_os("PATH");
+            if let Err(fault) = check_program(name.as_ref(), path.as_deref(), Path::new("/")) {
+                return Err(refusal(
+                    format!("allowed here ({fault})"),
+                    "install it, or change PATH",
+                ));
+            }
             adapters.template(name, agent.command())?;
             adapters.retry(name, agent.resuming(&agent.command()))?;
         }

@@ -83,9 +83,10 @@ impl Handle {
     /// whose executors keep dying fails too.
     ///
     /// # Errors
-    /// * [`Error::Argument`] for the executor of a task that this worker has not claimed, so [tick](Handle::tick) first. Also if
-    ///   the program was built with `panic = "abort"`.
-    /// * [`Error::Store`] when the worker has ended, perhaps after too many crashes.
+    /// [`Error::Argument`] in these cases:
+    /// * This worker has not claimed the executor's task, so [tick](Handle::tick) first.
+    /// * The worker has ended, perhaps because this crash was one too many.
+    /// * The program was built with `panic = "abort"`.
     pub async fn crash(&self, actor: ActorName) -> Result<(), Error> {
         self.services.reader.check_process()?;
         let refusal = |rule| InvalidArgument {
@@ -97,10 +98,14 @@ impl Handle {
             return Err(refusal("with panic = \"abort\", that would end the program").into());
         }
         loop {
-            match self.supervisor.send(Crash(actor.clone())).await.map_err(StoreError::from)? {
-                Crashed::Restarted => return Ok(()),
-                Crashed::NotYet => sleep(TRY_AGAIN).await,
-                Crashed::NotRunning => {
+            match self.supervisor.send(Crash(actor.clone())).await {
+                Ok(Crashed::Restarted) => return Ok(()),
+                Ok(Crashed::NotYet) => sleep(TRY_AGAIN).await,
+                Err(_) => {
+                    let rule = "the worker has ended, as it does after more crashes than `RuntimeConfig::restarts` allows";
+                    return Err(refusal(rule).into());
+                }
+                Ok(Crashed::NotRunning) => {
                     let rule = "it is not running on this worker; a task has an executor from its claim to its end";
                     return Err(refusal(rule).into());
                 }

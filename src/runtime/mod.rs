@@ -168,8 +168,8 @@ impl Runtime {
 
     /// As [`Runtime::start`], with the host's own clock, such as a [`ManualClock`](crate::actors::ManualClock) in a test.
     ///
-    /// The clock decides when delayed tasks, retries and schedules are due, and when leases expire. The timeout of a running task
-    /// is always real time.
+    /// The clock decides when delayed tasks, retries and schedules are due, and when the leases of other workers expire. The timeout
+    /// of a running task is always real time.
     ///
     /// # Errors
     /// As [`Runtime::start`], and [`Error::Argument`] for a store on PostgreSQL, where the server's clock decides.

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 use std::time::{Duration, UNIX_EPOCH};
 
 use leasehold::actors::{ActorName, ManualClock};
@@ -10,8 +11,9 @@ use leasehold::types::{ExitReason, GuardianProgram};
 use leasehold::{Error, NewTask, Runtime, RuntimeConfig, Spec, Supervision};
 use testkit::places::{Engine, Place, engines, wait};
 use testkit::polling::PATIENCE;
+use testkit::processes::alone_by;
 
-use crate::worktrees::support::in_repo;
+use crate::worktrees::support::{Repo, in_repo};
 
 const SHARED: [ActorName; 7] = [
     ActorName::Scheduler,
@@ -86,7 +88,8 @@ fn each_crash_is_a_real_death_that_counts_towards_the_limit() {
         config.restarts.within = Duration::MAX;
         let runtime = Runtime::start(config).unwrap();
         wait(runtime.handle().crash(actor.clone())).unwrap();
-        assert!(wait(runtime.handle().crash(actor.clone())).is_err());
+        let error = wait(runtime.handle().crash(actor.clone())).unwrap_err().to_string();
+        assert!(error.contains("RuntimeConfig::restarts"), "{error}");
         let Some(ExitReason::RestartsSpent { actor: last }) = runtime.join(PATIENCE) else {
             panic!("the worker has survived the second crash of {actor:?}");
         };
@@ -134,44 +137,64 @@ fn a_constructor_builds_the_task_of_the_command_line() {
 
 #[test]
 fn a_host_runs_an_agent_in_a_worktree_once_it_has_allowed_that() {
-    in_repo(|repo| {
-        let place = &repo.bench.place;
+    let with_stand_in = |test: &Path| {
+        let mut command = Command::new(test);
         let bin = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/worktrees/bin");
-        let task = NewTask::claude("echo new >c")
-            .cwd(repo.root.to_str().unwrap())
-            .env("PATH", format!("{bin}:/usr/local/bin:/usr/bin:/bin"))
-            .env("HOME", place.dir.path().to_str().unwrap())
-            .name("t");
-        let mut config = config_of(place);
-        let refusal = config.allow_agents(["claude"]).unwrap_err().to_string();
-        assert!(refusal.contains("Supervision::guardians"), "{refusal}");
-        let mut config = with_guardians(config, place.dir.path());
-        assert!(config.allow_agents(["clause"]).is_err());
+        command.env("PATH", format!("{bin}:{}", std::env::var("PATH").unwrap()));
+        command
+    };
+    alone_by(with_stand_in, || in_repo(run_agent_in));
+}
 
-        let unwilling = Runtime::start(config.clone()).unwrap();
-        let refusal = wait(unwilling.queue().submit(task.clone())).unwrap_err().to_string();
-        assert!(refusal.contains("allow_agents"), "{refusal}");
-        drop(unwilling);
+fn run_agent_in(repo: &Repo<'_>) {
+    let place = &repo.bench.place;
+    let task = NewTask::claude("echo new >c")
+        .cwd(repo.root.to_str().unwrap())
+        .env("HOME", place.dir.path().to_str().unwrap());
+    let mut config = config_of(place);
+    let refusal = config.allow_agents(["claude"]).unwrap_err().to_string();
+    assert!(refusal.contains("Supervision::guardians"), "{refusal}");
+    let mut config = with_guardians(config, place.dir.path());
+    assert!(config.allow_agents(["clause"]).is_err());
 
-        config.allow_agents(["claude", "codex"]).unwrap();
-        let runtime = Runtime::start(config).unwrap();
-        let id = wait(runtime.queue().submit(task)).unwrap();
-        let task = wait(runtime.queue().wait(&id)).unwrap();
-        assert_eq!(task.status, "completed", "{task:?}");
-        assert_eq!(repo.changes("leasehold/t"), "A c");
-        assert_eq!(repo.sh("git status --porcelain"), "");
+    let unwilling = Runtime::start(config.clone()).unwrap();
+    let refusal = wait(unwilling.queue().submit(task.clone())).unwrap_err().to_string();
+    assert!(refusal.contains("allow_agents"), "{refusal}");
+    assert_eq!(wait(unwilling.queue().limits()).unwrap(), []);
+    drop(unwilling);
 
-        // The host's own transaction creates the agent's limit too.
-        let submitter = wait(runtime.queue().submitter()).unwrap();
-        let held = NewTask::codex("Later").cwd(repo.root.to_str().unwrap()).hold();
-        let mut conn = SqliteConnection::establish(&place.url["sqlite:".len()..]).unwrap();
-        conn.batch_execute("PRAGMA busy_timeout = 60000").unwrap();
-        conn.immediate_transaction(|conn| {
-            Ok::<_, Box<dyn std::error::Error>>(submitter.submit_in(conn, held)?)
-        })
-        .unwrap();
-        let limits = wait(runtime.queue().limits()).unwrap();
-        let names: Vec<&str> = limits.iter().map(|(limit, _)| limit.name.as_str()).collect();
-        assert_eq!(names, ["claude", "codex"]);
+    config.allow_agents(["claude"]).unwrap();
+    let runtime = Runtime::start(config).unwrap();
+    let queue = runtime.queue();
+    let id = wait(queue.submit(task.clone())).unwrap();
+    assert_eq!(wait(queue.wait(&id)).unwrap().status, "completed");
+    let branch = wait(queue.worktree(&id)).unwrap().unwrap().branch.unwrap();
+    assert_eq!(repo.changes(&branch), "A c");
+    assert_eq!(repo.sh("git status --porcelain"), "");
+
+    // A submit in the host's own transaction creates the agent's limit too.
+    wait(queue.remove_limit("claude")).unwrap();
+    let submitter = wait(queue.submitter()).unwrap();
+    let mut conn = SqliteConnection::establish(&place.url["sqlite:".len()..]).unwrap();
+    conn.batch_execute("PRAGMA busy_timeout = 60000").unwrap();
+    let submit = |conn: &mut SqliteConnection| -> Result<_, Box<dyn std::error::Error>> {
+        Ok(submitter.submit_in(conn, task.hold())?)
+    };
+    conn.immediate_transaction(submit).unwrap();
+    assert_eq!(wait(queue.limits()).unwrap()[0].0.name, "claude");
+}
+
+#[test]
+fn an_agent_that_is_not_installed_is_refused_at_the_start() {
+    let without_agents = |test: &Path| {
+        let mut command = Command::new(test);
+        command.env("PATH", "/nowhere");
+        command
+    };
+    alone_by(without_agents, || {
+        let mut config = RuntimeConfig::at("sqlite:queue.db").unwrap();
+        config.supervision = Supervision::guardians("state");
+        let refusal = config.allow_agents(["codex"]).unwrap_err().to_string();
+        assert!(refusal.contains("codex") && refusal.contains("install it"), "{refusal}");
     });
 }

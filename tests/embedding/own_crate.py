@@ -36,7 +36,7 @@ class OwnCrateTest(unittest.TestCase):
         self.assertIn("runtime", modules)
         self.assertIn("start_with", members)
         for _, code in blocks(README + GUIDE, "rust"):
-            self.assertNotRegex(code, rf"\b({'|'.join(modules)})::")
+            self.assertNotRegex(code, rf"(?<!std::)\b({'|'.join(modules)})::")
             self.assertNotRegex(code, rf"[.:]({'|'.join(members)})\b")
 
     def test_the_examples_build_and_run(self):

@@ -51,7 +51,7 @@ impl Handler<Crash> for SupervisorActor {
 
 impl SupervisorActor {
     fn address_of(&self, name: &ActorName) -> Result<Recipient<Panic>, Crashed> {
-        // A restart that is already pending must not pass for the one that is asked for.
+        // A restart that is already pending must not count as the answer to this crash.
         if self.worker.is_none() {
             return Err(Crashed::NotYet);
         }
@@ -66,14 +66,18 @@ impl SupervisorActor {
     }
 }
 
+#[expect(clippy::panic, reason = "the host has asked for it")]
+fn crash(actor: &str) {
+    panic!("{actor} was told to crash");
+}
+
 macro_rules! panic_on_request {
     ($($actor:ident),*) => {$(
         impl Handler<Panic> for $actor {
             type Result = ();
 
-            #[expect(clippy::panic, reason = "the host has asked for it")]
             fn handle(&mut self, _: Panic, _: &mut Self::Context) {
-                panic!("{} was told to crash", stringify!($actor));
+                crash(stringify!($actor));
             }
         }
     )*};

@@ -25,10 +25,10 @@ use crate::domain::text::quote::{quoted, quoted_list};
 pub const EXECUTION_TARGETS: [&str; 5] =
     ["daytona", "host", "local_worktree", "process", "remote_agent"];
 
-/// A task as it is submitted. [`TaskSpec::check`] turns it into a task that can be stored.
+/// A task as ADR-0071 submits it. The submit validates it.
 ///
 /// ```
-/// use leasehold::domain::task::TaskApplication;
+/// use leasehold::adr0071::TaskApplication;
 /// let mut app = TaskApplication::new("agent", "host");
 /// app.args.insert("action_prompt".into(), serde_json::json!("say hi").into());
 /// assert!(app.required_capabilities.is_empty());
@@ -39,7 +39,7 @@ pub struct TaskApplication {
     pub action_kind: String,
     /// The arguments. Their content is checked when the task is launched.
     pub args: Map,
-    /// One of [`EXECUTION_TARGETS`].
+    /// One of `host`, `local_worktree`, `daytona`, `remote_agent` and `process`.
     pub execution_target: String,
     /// The capability tokens that a worker needs for the task. Duplicates are kept.
     pub required_capabilities: Vec<String>,
