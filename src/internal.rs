@@ -1,15 +1,13 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
 pub use crate::client::batches::{
-    Comparison, Configuration, Configurations, Statistic, changed_rows,
+    Comparison, Configuration, Configurations, Statistic, changed_rows, open_failures,
 };
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::environment::SHELL_NAME;
-pub use crate::client::merge::inbox::{is_completed_merge, is_discarded};
 pub use crate::client::pacer::Pacer;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::resources::size_warnings;
-pub use crate::client::retry::base::has_red_base;
 pub use crate::client::review::{
     MergedCommit, MergedResult, MergedReview, Reviewed, drafts, last_turn, mark_reviewed,
     merged_branches, merged_review, range_of, reviewed, save_draft,
@@ -17,6 +15,7 @@ pub use crate::client::review::{
 pub use crate::client::studio::{
     account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
 };
+pub use crate::client::work_state::is_piece_of_work;
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::resources::{OMP_THREADS, TASK_CPUS, memory_in_words};
@@ -28,6 +27,7 @@ pub use crate::environment::names::is_agents_variable;
 pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_signals_blocked};
+pub use crate::report::work::{joint_advice, mark_of};
 pub use crate::store::meter::{Meter, Reading, Stage};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
@@ -35,6 +35,14 @@ pub use crate::worktree::{
     checks_directory, clash_by_case, displaced_branch, git_command, has_uncommitted,
     included_files, lacks_packages,
 };
+
+/// How a wait has ended.
+pub mod waits {
+    pub use crate::client::wait_outcome::{
+        Obstacle, deciding_step, first_failure, first_failure_of_batch, outcome_of, unmerged,
+    };
+    pub use crate::domain::work::released::WaitOutcome;
+}
 
 /// The parts of `process/os/` that the program uses.
 pub mod os {
@@ -52,6 +60,11 @@ pub mod os {
 /// The same queue for showing tasks: on PostgreSQL it reads only the beginning of large arguments, and no standard input.
 pub fn abridged(queue: &crate::Queue) -> crate::Queue {
     queue.abridged()
+}
+
+/// The same queue, for which the state of work is unknown if git takes longer than this.
+pub fn impatient(queue: &crate::Queue, git_timeout: std::time::Duration) -> crate::Queue {
+    queue.impatient(git_timeout)
 }
 
 /// The same queue, whose changes of many tasks report to this meter.

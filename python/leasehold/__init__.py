@@ -10,7 +10,7 @@
 from ._batch import Batch, BatchCounts, BatchPlace
 from ._limits import Limit
 from ._local import local
-from ._merges import MergeReport, TaskResult
+from ._merges import MergeReport, TaskResult, Work
 from ._options import Access, AgentFields, Status, TaskFields
 from ._queue import Change, Diff, Error, Event, Finding, Queue, Report, Task, Worktree
 from ._worker import worker
@@ -34,6 +34,7 @@ __all__ = [
     "Task",
     "TaskFields",
     "TaskResult",
+    "Work",
     "Worktree",
     "local",
     "worker",

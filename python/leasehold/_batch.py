@@ -25,9 +25,13 @@ class BatchCounts(TypedDict):
 
 
 class _Changes(TypedDict, total=False):
-    """``affected`` is the number of tasks that a call such as ``cancel`` or ``edit`` has applied to."""
+    """``affected`` is the number of tasks that a call such as ``cancel`` or ``edit`` has applied to.
+
+    ``work`` counts the pieces of work of a batch of agents or worktrees by their states.
+    """
 
     affected: int
+    work: dict[str, int]
     warnings: list[str]
 
 

@@ -19,6 +19,20 @@ class TaskResult(TypedDict):
     problem: str | None
 
 
+class Work(TypedDict):
+    """Where a piece of work stands: a task with its replies, repairs and merges. ``next`` has the commands to choose from.
+
+    ``state`` is ``waiting``, ``running``, ``needs_you``, ``ready``, ``taken``, ``done``, ``dropped`` or ``unknown``.
+    """
+
+    state: str
+    reason: str
+    message: str
+    next: list[str]
+    task: str
+    is_in_merged_branch: bool
+
+
 class _Entry(TypedDict):
     task: str
     message: str

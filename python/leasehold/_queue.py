@@ -22,7 +22,7 @@ from ._batch import Batch, BatchPlace, Each, flat_configuration, flat_row
 from ._durations import seconds
 from ._fields import encode, is_past, moment, parameters, task_id, task_ids
 from ._limits import Limit, LimitFields
-from ._merges import MergeReport, TaskResult
+from ._merges import MergeReport, TaskResult, Work
 from ._options import (
     AgentFields,
     Argument,
@@ -131,6 +131,7 @@ class _Details(TypedDict, total=False):
     paused: bool
     worktree: Worktree | None
     result: TaskResult | None
+    work: Work
     answer: str | None
     session_id: str | None
     denied_tools: list[str]
@@ -381,9 +382,14 @@ class Queue:
         body = encode({"text": text, "env": dict(env or {}), **options})
         return cast(Task, self._ask("POST", f"{_path(task)}/reply", body, _new_key(key)))
 
-    def merge(self, task: str | Task | Batch, *, env: Mapping[str, Argument] | None = None) -> MergeReport:
-        """Queues the merge of a task's or a batch's results into ``leasehold-merged/BASE``. :meth:`wait` includes it."""
-        return cast(MergeReport, self._ask("POST", f"{_path(task)}/merge", _body({"env": env})))
+    def merge(
+        self, task: str | Task | Batch, *, env: Mapping[str, Argument] | None = None, into: str | None = None
+    ) -> MergeReport:
+        """Queues the merge of a task's or a batch's results into ``leasehold-merged/BASE``. :meth:`wait` includes it.
+
+        ``into`` names a local branch that replaces their base, such as one that was deleted or renamed.
+        """
+        return cast(MergeReport, self._ask("POST", f"{_path(task)}/merge", _body({"env": env, "into": into})))
 
     def discard(self, task: str | Task | Batch, *, env: Mapping[str, Argument] | None = None) -> MergeReport:
         """Discards the results of a task or a batch, and deletes their branches. The commits stay for 30 days.

@@ -13,6 +13,7 @@ mod merges;
 mod outage;
 pub(super) mod outcome;
 mod output;
+mod payment;
 mod prepare;
 mod results;
 pub(super) mod retention;

@@ -161,6 +161,7 @@ impl Services {
             blocking_store: Default::default(),
             listener: Default::default(),
             second_writer: Default::default(),
+            git_memory: Default::default(),
         };
         Queue::of_worker(shared, self.writer.clone(), self.reader.abridged(false))
     }

@@ -211,7 +211,6 @@ impl Summary {
 
     pub(crate) fn into_turn(self) -> Option<Turn> {
         self.has_finished().then_some(Turn {
-            needs_reply: self.declared().is_some_and(|(outcome, _)| outcome.needs_reply()),
             session: self.session,
             answer: self.answer,
             denied: self.denied,

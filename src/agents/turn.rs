@@ -11,8 +11,6 @@ pub(crate) struct Turn {
     pub(super) denied_commands: Vec<String>,
     pub(super) sandbox_fault: Option<String>,
     pub(super) has_run_command: bool,
-    /// Whether the agent has asked a question, or is blocked.
-    pub needs_reply: bool,
 }
 
 /// A turn whose check was interrupted, with what its contract looks at.

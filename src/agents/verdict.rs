@@ -13,6 +13,7 @@ use crate::domain::network::Network;
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::domain::words::shortened_to_bytes;
+use crate::domain::work::payment::{self, AgentFault, Payment, Setback};
 
 pub(crate) enum Verdict {
     Ended(Ending),
@@ -94,8 +95,15 @@ impl Circumstances<'_> {
 
     fn failed(&self, agent: &Agent, summary: &Summary, ending: Ending) -> Verdict {
         let exit_code = if ending.exit_code == 0 { 1 } else { ending.exit_code };
-        let failed = |code, why: &str| Verdict::Ended(Ending::of_agent(code, exit_code, why));
-        let (failure, options) = (summary.failure(), self.settings.agent.as_ref());
+        let stopped = |fault, why: &str| {
+            let code = match payment::decide(Setback::Agent(fault)) {
+                Payment::Refused(_) => ReasonCode::NOT_RETRYABLE,
+                Payment::Attempt | Payment::Repair => ReasonCode::EXIT_NONZERO,
+            };
+            Verdict::Ended(Ending::of_agent(code, exit_code, why))
+        };
+        let failure = summary.failure();
+        let options = self.settings.agent.as_ref();
         let is_stopped_by_budget =
             failure.as_ref().is_some_and(|failure| failure.cause == Cause::Budget);
         if let Some(budget) = options.and_then(|options| options.budget)
@@ -103,7 +111,7 @@ impl Circumstances<'_> {
         {
             let also =
                 if summary.has_finished() { ", and the completion check failed" } else { "" };
-            return failed(ReasonCode::NOT_RETRYABLE, &(Verdict::exhausted(budget) + also));
+            return stopped(AgentFault::BudgetSpent, &(Verdict::exhausted(budget) + also));
         }
         let refusal = || Some(Failure::new(Cause::Permanent, &summary.refusal(options)?));
         let Some(Failure { cause, message }) = failure.or_else(refusal) else {
@@ -129,16 +137,16 @@ impl Circumstances<'_> {
                     self.reopening()
                 )))
             }
-            Cause::SessionLost if self.settings.reply_to().is_some() => failed(
-                ReasonCode::NOT_RETRYABLE,
-                &format!("the session to reply to is lost: {message}"),
-            ),
-            Cause::Budget => failed(ReasonCode::NOT_RETRYABLE, &message),
-            // Other tasks have retries only on request, and may rely on them, such as after a limit of turns.
-            Cause::Permanent if options.is_some_and(|options| options.access.is_some()) => {
-                failed(ReasonCode::NOT_RETRYABLE, &message)
+            Cause::SessionLost if self.settings.reply_to().is_some() => {
+                let why = format!("the session to reply to is lost: {message}");
+                stopped(AgentFault::SessionLost, &why)
             }
-            _ => failed(ReasonCode::EXIT_NONZERO, &message),
+            Cause::Budget => stopped(AgentFault::BudgetSpent, &message),
+            Cause::Permanent => {
+                let has_default_retries = options.is_some_and(|options| options.access.is_some());
+                stopped(AgentFault::Permanent { has_default_retries }, &message)
+            }
+            _ => stopped(AgentFault::Other, &message),
         }
     }
 

@@ -34,6 +34,10 @@ pub struct BatchOverview {
     pub failed_count: usize,
     /// Those of the failed tasks whose agents are waiting for a reply.
     pub question_count: usize,
+    /// How many pieces of work of the last 24 hours [need their user](super::WorkState::NeedsYou).
+    pub needs_you_count: usize,
+    /// Those of the failed tasks that are plain commands. The state of its work stands for any other.
+    pub plain_failed_count: usize,
 }
 
 /// A batch in a [`BatchOverview`].
@@ -69,6 +73,18 @@ impl Queue {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn overview_with_batches(&self, ended: u32) -> Result<BatchOverview, Error> {
+        let mut seen = self.overview_by_status(ended).await?;
+        for state in &mut seen.batches {
+            self.tally_work(&mut state.batch).await?;
+        }
+        let (needs_you_count, failed_work) = self.count_needing_user(seen.failed_count).await?;
+        seen.needs_you_count = needs_you_count;
+        seen.plain_failed_count = seen.failed_count.saturating_sub(failed_work);
+        Ok(seen)
+    }
+
+    /// The same without the states of work, so git is not asked.
+    pub(super) async fn overview_by_status(&self, ended: u32) -> Result<BatchOverview, Error> {
         let mut batches = self.batches(Some(TaskGroup::WINDOW), MOST_LISTED + 1).await?;
         if batches.is_empty() {
             let tasks = self.overview(ended).await?;
@@ -80,6 +96,8 @@ impl Queue {
                 ended_count: tasks.ended_count,
                 failed_count: tasks.failed_count,
                 question_count: self.recent_questions(tasks.failed_count).await?,
+                needs_you_count: 0,
+                plain_failed_count: tasks.failed_count,
                 tasks,
             });
         }
@@ -87,7 +105,7 @@ impl Queue {
         batches.truncate(MOST_LISTED as usize);
         batches.retain(|batch| {
             ended_batches += u32::from(batch.has_ended());
-            !batch.has_ended() || ended_batches <= ended || batch.counts.failed > 0
+            !batch.has_ended() || ended_batches <= ended || batch.counts.open_failures() > 0
         });
         let (mut running, mut interrupted) = self.running_and_interrupted().await?;
         let running_count = running.len();
@@ -104,6 +122,8 @@ impl Queue {
             ended_count: count(TaskGroup::Ended).await?,
             failed_count,
             question_count: self.recent_questions(failed_count).await?,
+            needs_you_count: 0,
+            plain_failed_count: failed_count,
         })
     }
 

@@ -118,7 +118,7 @@ impl Queue {
         };
         let is_committed = worktree.is_committed;
         if let Some(entry) =
-            latest.as_ref().filter(|entry| is_committed && entry.standing.is_open())
+            latest.as_ref().filter(|entry| is_committed && entry.location().is_open())
             && let Some((raw, head)) = open_diff(entry.stored.clone(), limit).await
         {
             let mut changes = Changes::from_git(Worktree { head, ..worktree }, raw, false);

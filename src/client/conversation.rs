@@ -1,6 +1,7 @@
 //! A task with its replies and repairs, as one conversation.
 
 use super::detail::Mask;
+use super::work_state::summary_of_task;
 use super::{Queue, ReportedTask};
 use crate::domain::erased::Sort;
 use crate::domain::json::Value;
@@ -23,7 +24,7 @@ pub struct Turn {
     pub is_discarded: bool,
     /// The command of its check.
     pub check: Option<Vec<String>>,
-    /// Its outcome so far, with the whole answer, but without its name and its branch.
+    /// Its outcome so far, with the whole answer, but without its name and its branch. Its `work` describes only this turn.
     pub task: ReportedTask,
 }
 
@@ -54,7 +55,10 @@ impl Queue {
                 has_ended: task.has_ended(),
                 is_discarded: discarded.contains(&task.id),
                 check: check.map(|check| check.argv.iter().map(|word| mask.text(word)).collect()),
-                task: ReportedTask { answer, ..ReportedTask::of(&task, facts) },
+                task: ReportedTask {
+                    answer,
+                    ..ReportedTask::of(&task, facts, summary_of_task(&task))
+                },
             }
         });
         Ok(turns.collect())

@@ -151,10 +151,6 @@ impl Queue {
                 .into_iter()
                 .chain(others);
             let mut found = explain_with_quotas(&view, &around, &quotas, Some(&task.id));
-            for ended in found.iter_mut().filter(|it| it.check == "ended" && task.needs_reply()) {
-                ended.what =
-                    "its agent has asked for a reply; run `leasehold show` to read why".into();
-            }
             if task.grounds().outage.is_some() {
                 let parked = found.iter_mut().filter(|it| it.short.at.is_some());
                 parked.for_each(|it| {

@@ -140,8 +140,10 @@ pub enum LeftOutReason {
     OtherRepository(String),
     /// It is a turn of work that the user has neither taken nor discarded.
     StillOpen,
-    /// It did not complete, but its work was merged since, or is in the merge queue.
+    /// It did not complete, but its work was merged or taken since, or is in the merge queue.
     Merged,
+    /// git has failed with this error, so nobody can tell whether its work is merged or taken.
+    GitFailed(String),
 }
 
 impl From<Error> for LeftOutReason {
@@ -188,6 +190,7 @@ impl fmt::Display for LeftOutReason {
             }
             Self::AwaitsReply => f.write_str("waiting for a reply; answer or discard it"),
             Self::InMergedBranch(name) => write!(f, "it is in {name}, which you have not merged"),
+            Self::GitFailed(error) => write!(f, "its repository cannot be read: {error}"),
             Self::NotMergedYet => f.write_str("its merge has not completed; merge or discard it"),
             Self::Discarded => f.write_str("it was discarded; name it to retry it anyway"),
             Self::HasResults(name) => {
@@ -201,7 +204,7 @@ impl fmt::Display for LeftOutReason {
                 f.write_str("still open; merge or discard the work, or remove it by name")
             }
             Self::Merged => {
-                f.write_str("its work is merged or being merged; name it to retry it anyway")
+                f.write_str("its work is merged, being merged or taken; name it to retry it anyway")
             }
             Self::Started => f.write_str("already running"),
             Self::Expired => {

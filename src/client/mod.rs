@@ -57,7 +57,9 @@ pub(crate) mod travel;
 mod usage;
 pub(crate) mod validate;
 mod wait;
+pub(crate) mod wait_outcome;
 mod work;
+pub(crate) mod work_state;
 mod workers;
 mod worktrees;
 
@@ -103,9 +105,13 @@ pub use crate::domain::consistency::Fault;
 pub use crate::domain::dispatch::DispatchStatus;
 pub use crate::domain::merge::{ResultState, TaskResult};
 pub use crate::domain::spec::NewTaskRefusal;
+pub use crate::domain::work::state::{WorkReason, WorkState};
+pub use crate::domain::work::tally::WorkTally;
 pub use crate::guardian::{GapCause, LogGap, LogStream};
-pub use crate::report::merged::SetAsideBranch;
+pub use crate::report::ResultGroup;
+pub use crate::report::merged::{HeldResult, SetAsideBranch};
 pub use crate::report::payers::PayerCost;
+pub use crate::report::work::WorkSummary;
 pub use crate::report::{
     BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, MergedBranch, Notice, NoticeSubject,
     Report, ReportCost, ReportCounts, ReportedBatch, ReportedBranch, ReportedTask, RunningTask,
@@ -148,6 +154,8 @@ pub struct Queue {
     identity: Option<Arc<str>>,
     directory: Option<Arc<Path>>,
     meter: Meter,
+    /// After this time without an answer of git, the state of work is unknown.
+    git_timeout: Option<Duration>,
 }
 
 /// What all clones of a queue share.
@@ -167,6 +175,7 @@ pub(crate) struct Shared {
     pub listener: Mutex<Weak<pacer::Listener>>,
     /// The second connection of large submits, once there was one.
     pub second_writer: OnceLock<Writer>,
+    pub git_memory: merge::git_facts::GitMemory,
 }
 
 impl Queue {
@@ -227,6 +236,7 @@ impl Queue {
             blocking_store: Mutex::default(),
             listener: Mutex::default(),
             second_writer: OnceLock::new(),
+            git_memory: Default::default(),
         };
         Ok(Queue::of_worker(shared, writer, reader))
     }
@@ -245,6 +255,10 @@ impl Queue {
     /// never to copy one.
     pub(crate) fn abridged(&self) -> Queue {
         Queue { reader: self.reader.abridged(true), ..self.clone() }
+    }
+
+    pub(crate) fn impatient(&self, git_timeout: Duration) -> Queue {
+        Queue { git_timeout: Some(git_timeout), ..self.clone() }
     }
 
     pub(crate) fn metered(&self, meter: &Meter) -> Queue {
@@ -269,7 +283,15 @@ impl Queue {
     /// The queue of a worker in this process, whose threads it uses.
     pub(crate) fn of_worker(shared: Shared, writer: Writer, reader: Reader) -> Queue {
         let meter = Meter::default();
-        Queue { shared: Arc::new(shared), writer, reader, identity: None, directory: None, meter }
+        Queue {
+            shared: Arc::new(shared),
+            writer,
+            reader,
+            identity: None,
+            directory: None,
+            meter,
+            git_timeout: None,
+        }
     }
 
     /// The settings.

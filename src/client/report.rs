@@ -12,7 +12,6 @@ use super::listing::{ENDED, MOST_COUNTED};
 use super::merge::inbox::{Entry, Inbox};
 use super::{BatchOverview, BatchState, Overview, Queue, TaskSummary};
 use crate::config::host_name;
-use crate::domain::checkouts::Home;
 use crate::domain::erased::Sort;
 use crate::domain::harmless::cut;
 use crate::domain::secret::masked;
@@ -20,6 +19,7 @@ use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::domain::timestamp;
 use crate::domain::why::{BILLING, Finding, HOST, Short};
+use crate::domain::work::released::Section;
 use crate::error::Error;
 use crate::report::phrases::command_of;
 use crate::report::{
@@ -28,7 +28,7 @@ use crate::report::{
 };
 use crate::store::Run;
 use crate::store::ops::{
-    Ended, Group, Section, changed_members, count_tasks, ended_since, newest_tasks, spent_since,
+    Ended, Group, changed_members, count_tasks, ended_since, newest_tasks, spent_since,
     stored_results, task_facts, tasks_with_ids,
 };
 
@@ -212,12 +212,13 @@ impl Queue {
         inbox: &Inbox,
         submitter: Option<&SubmitterFilter>,
     ) -> Result<Vec<(List, Run)>, Error> {
-        let inbox::Placement { moved, merged, attention, open } =
+        let inbox::Placement { moved, merged, attention, open, states } =
             self.placement(inbox, report.since).await?;
         let attention = self.only_of(submitter, attention, |task| &task.id).await?;
-        let counts = &mut report.counts;
-        (counts.merged, counts.attention, counts.still_open) =
-            (merged, attention.len(), open.len());
+        report.states = states;
+        report.counts.merged = merged;
+        report.counts.attention = attention.len();
+        report.counts.still_open = open.len();
         let rows = self
             .read(ended_since(
                 report.since,
@@ -236,15 +237,16 @@ impl Queue {
                     Section::Attention => &mut counts.attention,
                     Section::Cancelled => &mut counts.cancelled,
                     Section::Superseded => &mut counts.superseded,
+                    Section::Omitted => continue,
                 } += usize::try_from(ended.total).unwrap_or(0);
             }
         }
-        self.add_batches(report, of_batches, unfinished).await?;
+        self.add_batches(report, of_batches, unfinished, inbox).await?;
         let list_of = |ended: &Ended| match (&ended.batch, ended.section()) {
             (Some(id), Section::Attention) => {
                 report.batches.iter().position(|batch| batch.id == *id).map(List::Failures)
             }
-            (Some(_), _) | (None, Section::Superseded) => None,
+            (Some(_), _) | (None, Section::Superseded | Section::Omitted) => None,
             (None, Section::Cancelled) if ended.place > MAX_OTHERS as i64 => None,
             (None, section) => Some(List::Of(section)),
         };
@@ -265,23 +267,29 @@ impl Queue {
         report: &mut Report,
         mut ended: BTreeMap<&String, ReportCounts>,
         unfinished: &[BatchState],
+        inbox: &Inbox,
     ) -> Result<(), Error> {
         let mut batches = Vec::new();
         for state in unfinished {
-            let (batch, found) = (&state.batch, state.findings());
+            let mut batch = state.batch.clone();
+            self.tally_given(&mut batch, &inbox.entries).await?;
+            let found = state.findings();
             let mut counts = ended.remove(&batch.id).unwrap_or_default();
             (counts.running, counts.waiting) = (batch.counts.running, batch.counts.waiting);
             let waiting_reason = (!found.is_empty()).then(|| reason_of(&found, report));
             batches.push((
                 batch.created_at,
-                ReportedBatch { waiting_reason, ..ReportedBatch::of(batch, counts) },
+                ReportedBatch { waiting_reason, ..ReportedBatch::of(&batch, counts) },
             ));
         }
         let mut ended = Vec::from_iter(ended);
         ended.sort_on(|(_, counts)| counts.attention == 0);
         for (id, counts) in ended.into_iter().take(MAX_RESULTS) {
             match self.batch_with_id(id.clone()).await {
-                Ok(batch) => batches.push((batch.created_at, ReportedBatch::of(&batch, counts))),
+                Ok(mut batch) => {
+                    self.tally_given(&mut batch, &inbox.entries).await?;
+                    batches.push((batch.created_at, ReportedBatch::of(&batch, counts)));
+                }
                 // It was removed meanwhile.
                 Err(error) if error.is_not_found() => {}
                 Err(error) => return Err(error),
@@ -302,14 +310,12 @@ impl Queue {
         labels: &Labels,
         inbox: Inbox,
     ) -> Result<(), Error> {
-        (report.merged_branches, report.set_aside_branches) = (inbox.branches, inbox.set_aside);
-        let here = self.checkouts();
-        let is_ambiguous =
-            here.is_ambiguous(report.merged_branches.iter().map(|it| &it.repository));
-        for branch in &mut report.merged_branches {
-            branch.is_elsewhere =
-                is_ambiguous || here.excludes(&Home::Root(branch.repository.clone()));
-        }
+        report.merged_branches = inbox.branches;
+        report.set_aside_branches = inbox.set_aside;
+        let tasks = Vec::from_iter(ended.iter().map(|(_, task)| task));
+        let work_ids = self.work_ids(&tasks).await?;
+        let mut states =
+            self.states_among(&tasks, &work_ids, &Vec::from_iter(&inbox.entries)).await?;
         let entries = inbox.entries.iter().filter(|entry| entry.stored.work.branch.is_some());
         let entries: HashMap<&String, &Entry> =
             entries.map(|it| (&it.stored.task.id, it)).collect();
@@ -338,6 +344,9 @@ impl Queue {
                 facts.answer = self.agent_result(&task.id).await?.answer;
             }
             facts.answer = facts.answer.map(|answer| mask.text(&answer));
+            let mut work = states.remove(&id).unwrap_or_default();
+            work.message = mask.text(&work.message);
+            work.brief = mask.text(&work.brief);
             let mut tree = worktrees.get(entry.map_or(&id, |it| &it.stored.tree.task_id)).cloned();
             tree.iter_mut().zip(entry).for_each(|(tree, entry)| tree.stat = entry.stored.tree.stat);
             let mut task = ReportedTask {
@@ -348,9 +357,11 @@ impl Queue {
                 title: labels.0.get(&id).and_then(|summary| summary.title.clone()),
                 total_cost: labels.0.get(&id).and_then(|summary| summary.total_cost),
                 worktree: tree.as_ref().map(ReportedBranch::from),
-                ..ReportedTask::of(&mask.task(task), facts)
+                result: entry.map(|entry| entry.result.clone()),
+                ..ReportedTask::of(&mask.task(task), facts, work)
             };
-            task.set_result(entry.map(|entry| entry.result.clone()));
+            let last_merge = entry.and_then(|entry| entry.stored.last_merge.as_ref());
+            task.add_diagnosis(last_merge.and_then(|last| last.grounds().diagnosis));
             match list {
                 List::Failures(index) => report.batches[index].failures.push(task),
                 List::Of(Section::Attention) => report.attention.push(task),

@@ -191,10 +191,7 @@ pub async fn merged_branches(queue: &Queue) -> Result<Vec<MergedBranch>, Error> 
     let (queue, here) = (queue.abridged(), queue.checkouts());
     let mut results = queue.read(stored_results(None)).await?;
     results.retain(|it| !here.excludes(&Home::Root(it.tree.repository.clone())));
-    let mut branches = queue.inbox(results, f64::INFINITY).await?.branches;
-    let is_ambiguous = here.is_ambiguous(branches.iter().map(|it| &it.repository));
-    branches.iter_mut().for_each(|branch| branch.is_elsewhere = is_ambiguous);
-    Ok(branches)
+    Ok(queue.inbox(results, f64::INFINITY).await?.branches)
 }
 
 /// Reads the commits of a merged branch. The inner error says why git cannot show them.
@@ -216,13 +213,13 @@ pub async fn merged_review(
     };
     let works = || logged.iter().filter_map(|commit| commit.work.as_ref());
     let marks = marks(queue).await?;
-    let items = queue.read(work_items(works().map(|it| it.task_id.clone()).collect())).await?;
+    let items = queue.read(work_items(works().map(|it| it.task_id.to_string()).collect())).await?;
     let result = |Work { name, tree_id, task_id, head, .. }: Work| MergedResult {
-        title: items.get(&task_id).filter(|item| item.is_agent).map(|item| item.title.clone()),
+        title: items.get(&*task_id).filter(|item| item.is_agent).map(|item| item.title.clone()),
         reviewed: Reviewed::of(&marks, &tree_id, &head),
-        task_id,
+        task_id: task_id.to_string(),
         name,
-        head,
+        head: head.to_string(),
     };
     let commit = |Logged { id, subject, work, is_by_hand }: Logged| {
         let result = work.map(result);

@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::watch;
 
-use super::merge::inbox::is_completed_merge;
 use super::pacer::Pacer;
 use super::reconnect::Reconnecting;
 use super::selection::Selection;
+use super::wait_outcome::first_failure;
 use super::{Queue, sleep};
 use crate::domain::batch::Batch;
 use crate::domain::erased::Sort;
@@ -133,10 +133,7 @@ pub struct Waited {
 impl Waited {
     /// Whether every task has completed, and so have their merges.
     pub fn is_success(&self) -> bool {
-        self.unfinished.is_empty()
-            && self.removed.is_empty()
-            && self.ended.iter().all(|task| task.status == Status::Completed.as_str())
-            && self.merges.iter().all(is_completed_merge)
+        self.unfinished.is_empty() && self.removed.is_empty() && first_failure(self).is_none()
     }
 }
 

@@ -8,8 +8,8 @@ use super::selection::Selected;
 use super::{Queue, Selection};
 use crate::domain::batch::Batch;
 use crate::domain::checkouts::{Checkouts, Home};
-use crate::domain::merge::ResultState;
 use crate::domain::status::Status;
+use crate::domain::work::facts::{Location, Obscurity};
 use crate::error::Error;
 use crate::report::phrases::command_of;
 use crate::store::Run;
@@ -128,11 +128,10 @@ impl Queue {
         let inbox = self.inbox(self.results_of(ids).await?, f64::INFINITY).await?;
         let placement = self.placement(&inbox, f64::INFINITY).await?;
         // Only the host with the repository can tell whether these are still open.
-        let unknown = inbox.entries.into_iter().filter(|it| {
-            it.result.state == ResultState::Unknown
-                && it.stored.work.branch.is_some()
-                && !self.is_here(&it.stored.tree)
-        });
+        let unknown = inbox
+            .entries
+            .into_iter()
+            .filter(|it| it.location() == Location::Unknown(Obscurity::OtherHost));
         let tasks = placement
             .attention
             .into_iter()

@@ -11,6 +11,7 @@ use super::travel::Sources;
 use super::{NewTask, Queue, Removable, Selection};
 use crate::domain::capability::host_of_worker;
 use crate::domain::checkouts::Home;
+use crate::domain::merge::base_branch;
 use crate::domain::worktree::{BranchPlace, Diff, Origin, TreeState, Worktree};
 use crate::environment::{Environment, undo_redirects};
 use crate::error::{Error, InvalidArgument};
@@ -354,9 +355,24 @@ impl Queue {
             let (inherited, _) = self.read(foundations(base.clone())).await?;
             tree.origin.iter_mut().zip(inherited).for_each(|(origin, name)| origin.name = name);
         }
+        self.follow_new_base(&mut task).await?;
         let identity = check_target(&task, &mut origins.targets).await?;
         self.bind_to_repository(&mut task, identity);
         Ok(task)
+    }
+
+    /// Gives a reply the base that its work has now. `merge --into` may have changed that since the first turn.
+    async fn follow_new_base(&self, task: &mut NewTask) -> Result<(), Error> {
+        let Some(earlier) = task.settings.reply_to().map(str::to_owned) else { return Ok(()) };
+        let result = self.results_of(vec![earlier]).await?.pop();
+        let origin = task.settings.worktree.as_mut().and_then(|tree| tree.origin.as_mut());
+        if let (Some(origin), Some(result)) = (origin, result)
+            && result.tree.remote.is_none()
+            && base_branch(&origin.name) != result.base_branch
+        {
+            origin.name = result.base_branch;
+        }
+        Ok(())
     }
 
     /// Warns if the branch of a base task has commits of the user, which a task that builds on it does not get.
@@ -371,7 +387,7 @@ impl Queue {
             return Ok(None);
         }
         let now = in_repository(&tree.repository, move |it| it.extended(&work)).await.ok();
-        Ok(now.filter(|now| now.head != tree.head).and_then(|now| now.branch).map(|branch| {
+        Ok(now.filter(|now| *now.head != tree.head).and_then(|now| now.branch).map(|branch| {
             format!("the task starts without your commits on {branch}; use --base {branch} to include them")
         }))
     }

@@ -15,6 +15,7 @@ mod scheduling;
 mod tasks;
 mod text;
 pub mod why;
+pub(crate) mod work;
 
 // The folders sort the files. Other layers name a module without its folder.
 pub use leases::{adoption, clocks, kept_lease, kill_deadline, lease, restart};

@@ -36,6 +36,9 @@ pub struct ReportedBatch {
     pub failures: Vec<ReportedTask>,
     /// Why its first waiting task is waiting.
     pub waiting_reason: Option<String>,
+    /// Whether it has a failure that the user has not dealt with.
+    #[serde(skip)]
+    pub(crate) has_open_failure: bool,
 }
 
 /// Where a batch is listed.
@@ -53,7 +56,7 @@ impl ReportedBatch {
             id: batch.id.clone(),
             name: batch.name.clone(),
             status: batch.status().as_str().into(),
-            summary: batch.counts.outcomes(),
+            summary: batch.outcomes(),
             total: batch.counts.total,
             completed: batch.counts.completed,
             failed: batch.counts.failed,
@@ -62,6 +65,7 @@ impl ReportedBatch {
             counts,
             failures: Vec::new(),
             waiting_reason: None,
+            has_open_failure: batch.counts.open_failures() > 0,
         }
     }
 
@@ -75,6 +79,11 @@ impl ReportedBatch {
             text += &format!("; see `leasehold show {}`", quoted(&self.name));
         }
         text
+    }
+
+    /// Whether it has a failure that the user has neither discarded nor merged.
+    pub fn has_open_failures(&self) -> bool {
+        self.has_open_failure
     }
 
     /// A line for each of its first failures.

@@ -4,6 +4,7 @@ use super::batch::BatchSection;
 use super::{Report, ReportedTask};
 use crate::domain::harmless::harmless;
 use crate::domain::markdown::prose;
+use crate::domain::work::state::WorkState;
 
 impl Report {
     /// Renders the report as Markdown. Answers are quoted as text.
@@ -24,29 +25,35 @@ impl Report {
         let some_items =
             |tasks: Vec<&ReportedTask>| tasks.into_iter().map(task_item).collect::<Vec<_>>();
         let ready = self.merged_branches.iter().map(|branch| {
-            let tasks = some_items(self.tasks_of(branch)).concat();
-            format!("- {}: {}\n{tasks}", code(&branch.command()), inline(&branch.in_words()))
+            let results = self.contents_of(branch).into_iter().map(|(held, task)| {
+                task.map_or_else(|| item(&held.name, &inline(&held.in_words())), task_item)
+            });
+            let results: String = results.collect();
+            format!("- {}: {}\n{results}", code(&branch.command()), inline(&branch.in_words()))
         });
-        let sections = [
-            ("Needs attention", attention, self.omitted_attention()),
+        let mut sections = vec![
+            ("Needs you", attention, self.omitted_attention()),
             ("Ready", ready.collect(), None),
-            (
-                "Done",
-                with_batches(BatchSection::Done, some_items(self.unmerged(&self.done))),
-                more(self.omitted_done()),
-            ),
-            ("Still open", some_items(self.unmerged(&self.still_open)), more(self.omitted_open())),
-            (
-                "Cancelled",
-                with_batches(BatchSection::Cancelled, items(&self.cancelled)),
-                more(self.omitted_cancelled()),
-            ),
-            (
-                "Not finished",
-                with_batches(BatchSection::Unfinished, running.chain(waiting).collect()),
-                more(self.omitted_unfinished()),
-            ),
         ];
+        for group in self.result_groups() {
+            let mut items = some_items(group.tasks);
+            if group.state == WorkState::Done {
+                items = with_batches(BatchSection::Done, items);
+            }
+            sections.push((group.title, items, more(group.omitted)));
+        }
+        sections.push((
+            "Cancelled",
+            with_batches(BatchSection::Cancelled, items(&self.cancelled)),
+            more(self.omitted_cancelled()),
+        ));
+        let unfinished = some_items(self.unfinished_results());
+        let unfinished = unfinished.into_iter().chain(running).chain(waiting).collect();
+        sections.push((
+            "Not finished",
+            with_batches(BatchSection::Unfinished, unfinished),
+            more(self.omitted_unfinished()),
+        ));
         let mut text = format!("# {}\n", self.headline);
         for (title, items, footer) in
             sections.into_iter().filter(|(_, items, footer)| !items.is_empty() || footer.is_some())
@@ -92,6 +99,10 @@ fn task_item(task: &ReportedTask) -> String {
         let is_broken =
             !line.is_empty() && answer.get(index + 1).is_some_and(|next| !next.is_empty());
         lines.push(format!("> {}{}", quoted_line(line), if is_broken { "\\" } else { "" }));
+    }
+    for (command, condition) in task.advice() {
+        let condition = condition.map(|words| format!(" {words}")).unwrap_or_default();
+        lines.push(format!("- {}{condition}", code(&command)));
     }
     let details: String = lines.iter().map(|line| format!("  {}\n", line.trim_end())).collect();
     item(&task.label, &parts.join(" · ")) + &details

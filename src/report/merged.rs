@@ -5,7 +5,12 @@ use serde::Serialize;
 
 use super::{Report, ReportedTask};
 use crate::domain::describe::quoted;
-use crate::domain::merge::{Checked, ResultState};
+use crate::domain::merge::{Checked, ResultState, merged_branch};
+use crate::domain::secret::masked;
+use crate::domain::words::short_id;
+use crate::domain::work::advice::Destination;
+use crate::domain::work::state::WorkState;
+use crate::worktree::{BranchSummary, Misfit};
 
 /// A merged branch with work that its base branch lacks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -31,9 +36,33 @@ pub struct MergedBranch {
     pub task_ids: Vec<String>,
     /// The names of those whose latest work it lacks.
     pub earlier_versions: Vec<String>,
-    /// Whether the reader is in another repository.
+    /// Everything that it holds and the base branch lacks, oldest first.
+    pub results: Vec<HeldResult>,
     #[serde(skip)]
-    pub(crate) is_elsewhere: bool,
+    destination: Destination,
+}
+
+/// A piece of work in a merged branch.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct HeldResult {
+    /// Its name, or a prefix of its id.
+    pub name: String,
+    /// The id of its latest turn.
+    pub task: String,
+    /// Its state. Absent if its tasks were removed, or are another submitter's.
+    pub state: Option<WorkState>,
+}
+
+impl HeldResult {
+    /// Says why it has no full entry below its merged branch.
+    pub fn in_words(&self) -> String {
+        match self.state {
+            None => "its task is not in this report".into(),
+            Some(WorkState::Ready) => WorkState::Ready.to_string(),
+            Some(state) => format!("in this branch, but {}", state.as_predicate()),
+        }
+    }
 }
 
 /// A merged branch that no longer fitted its base, and has started afresh.
@@ -49,10 +78,49 @@ pub struct SetAsideBranch {
 }
 
 impl MergedBranch {
-    /// The command that takes it.
+    /// `unwanted` names the results whose discard has not taken effect. The caller adds its results.
+    pub(crate) fn new(
+        repository: &str,
+        base_branch: &str,
+        destination: Destination,
+        summary: &BranchSummary,
+        unwanted: &[String],
+    ) -> MergedBranch {
+        let check = summary.checked.as_ref().map_or_else(
+            || {
+                format!(
+                    "{}: it was changed by hand, or its reflog has expired",
+                    Checked::Nothing.text()
+                )
+            },
+            Checked::text,
+        );
+        let unwanted =
+            unwanted.iter().map(|name| format!("it still has {name}, which you asked to discard"));
+        let warnings = misfit_in_words(summary, base_branch).into_iter().chain(unwanted);
+        MergedBranch {
+            repository: repository.into(),
+            branch: merged_branch(base_branch),
+            base_branch: base_branch.into(),
+            check: masked(&check),
+            warning: warnings.reduce(|a, b| format!("{a}; {b}")),
+            files: summary.stat.files,
+            insertions: summary.stat.insertions,
+            deletions: summary.stat.deletions,
+            task_ids: Vec::new(),
+            earlier_versions: Vec::new(),
+            results: Vec::new(),
+            destination,
+        }
+    }
+
+    /// The command that takes it. If its base branch is gone, the command merges its results for another one.
     pub fn command(&self) -> String {
-        let place = self.is_elsewhere.then(|| format!("-C {} ", quoted(&self.repository)));
-        format!("git {}merge {}", place.unwrap_or_default(), quoted(&self.branch))
+        if !self.destination.is_substitute {
+            return self.destination.take(&self.branch);
+        }
+        let ids = Vec::from_iter(self.task_ids.iter().map(|id| short_id(id)));
+        self.destination.merge(&ids.join(" "))
     }
 
     /// Whether its checks have passed without a doubt, with the current base.
@@ -72,6 +140,24 @@ impl MergedBranch {
         );
         format!("{check}{warning} · +{insertions} −{deletions} · in {repository}")
     }
+}
+
+fn misfit_in_words(summary: &BranchSummary, base: &str) -> Option<String> {
+    if summary.is_base_gone {
+        return Some(format!("its base {base} is gone, so its results must be merged again"));
+    }
+    let task = summary.last_whole.as_deref().map_or("TASK".into(), quoted);
+    let rebuild = format!("rebuild it first with `leasehold merge {task}`");
+    Some(match summary.misfit? {
+        Misfit::Outdated => format!("{base} was rewritten or has a part of it, so {rebuild}"),
+        Misfit::LegacyRepair => {
+            format!("a rebase would drop a repair of an earlier release, so {rebuild}")
+        }
+        Misfit::Conflicts => format!(
+            "it conflicts with new commits of {base}; discard what you have taken, and {rebuild}"
+        ),
+        Misfit::LacksNewCommits => format!("it lacks new commits of {base}"),
+    })
 }
 
 impl ReportedTask {

@@ -6,11 +6,13 @@ pub(crate) mod merged;
 pub(crate) mod payers;
 pub(crate) mod period;
 pub mod phrases;
+mod sections;
 mod task;
 #[cfg(test)]
 mod tests;
 mod text;
 mod wording;
+pub(crate) mod work;
 
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
@@ -20,8 +22,9 @@ pub use batch::ReportedBatch;
 pub use merged::MergedBranch;
 use merged::SetAsideBranch;
 use payers::PayerCost;
+pub use sections::ResultGroup;
+pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
-pub(crate) use task::{MAX_ANSWER_CHARS, line_of_check};
 pub use text::{TextStyle, Tone};
 pub use wording::{Notice, NoticeSubject};
 
@@ -29,6 +32,7 @@ use crate::domain::ending::rounded_usd;
 use crate::domain::missed::MissedRuns;
 use crate::domain::quota::Quota;
 use crate::domain::timestamp;
+use crate::domain::work::tally::WorkTally;
 use crate::store::ops::Spent;
 
 /// The problems and results of a period, and the unfinished tasks. Values that look secret are masked.
@@ -37,7 +41,7 @@ use crate::store::ops::Spent;
 #[derive(Debug, Clone, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Report {
-    /// The summary in one line, such as `Since 22:10: 9 done, 2 need attention · $4.12`.
+    /// The summary in one line, such as `Since 22:10: 9 ready, 2 need you · $4.12`.
     pub headline: String,
     /// The start of the period.
     #[serde(serialize_with = "timestamp::serialize")]
@@ -83,6 +87,9 @@ pub struct Report {
     pub waiting: Vec<WaitingTasks>,
     /// The batches, oldest first. Each stands for its tasks, except for ended ones with an answer or a branch.
     pub batches: Vec<ReportedBatch>,
+    /// The states of the results behind `counts.done` and `counts.still_open` that have a branch.
+    #[serde(skip)]
+    pub(crate) states: WorkTally,
     /// The part of `counts.waiting` that the overview counts apart.
     #[serde(skip)]
     pub(crate) interrupted: usize,
@@ -261,6 +268,7 @@ impl Report {
             running: Vec::new(),
             waiting: Vec::new(),
             batches: Vec::new(),
+            states: WorkTally::default(),
             interrupted: 0,
             zone,
         };

@@ -10,6 +10,7 @@ use crate::domain::json::Value;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret;
 use crate::domain::status::Status;
+use crate::domain::work::released;
 use crate::store::Run;
 
 /// How much of a failure's cause is shown.
@@ -48,10 +49,15 @@ pub(super) fn is_cancelled_unstarted(task: &Run) -> bool {
     task.state() == Some(Status::Cancelled) && task.lease_attempts == 0 && !is_of_another(task)
 }
 
-/// Why somebody should look at a task although it has completed.
+/// Why somebody should look at a task although it has completed, as its summary words it.
 pub fn attention_of(task: &Run) -> Option<&str> {
-    stored_text::attention(task.status_reason_summary.as_deref()?)
-        .filter(|_| task.state() == Some(Status::Completed))
+    let summary = task.status_reason_summary.as_deref().unwrap_or_default();
+    needs_attention(task).then(|| stored_text::attention(summary).unwrap_or(summary))
+}
+
+/// The released field `needs_attention` of a task.
+fn needs_attention(task: &Run) -> bool {
+    released::needs_attention(task.turn_outcome())
 }
 
 /// Why a task ended as it did, in a few words and without secrets.
@@ -86,7 +92,7 @@ fn unmasked_outcome(task: &Run) -> Option<String> {
             Some(line.map_or_else(|| how.clone(), |line| format!("{how}: {}", cut(&line, LINE))))
         }
         ("running", _) => None,
-        ("completed", _) => attention_of(task).map(|why| format!("needs attention: {why}")),
+        ("completed", _) => attention_of(task).map(|why| format!("warning: {why}")),
         ("cancelled", _) if is_of_another(task) => task.status_reason_summary.clone(),
         _ if is_cancelled_unstarted(task) => Some("cancelled before it started".into()),
         _ => {

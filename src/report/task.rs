@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::ReportCost;
 use super::phrases::{attention_of, command_of, is_cancelled_unstarted, outcome_of};
+use super::work::WorkSummary;
 use crate::agents::compat::said;
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::cause::{cause_of_check, collection_error};
@@ -14,6 +15,7 @@ use crate::domain::grounds::{CommandEnd, Grounds};
 use crate::domain::harmless::{Terminal, cut, last_redraw, uncoloured};
 use crate::domain::isolation::Isolation;
 use crate::domain::merge::TaskResult;
+use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::timestamp;
 use crate::domain::words::shortened;
@@ -68,12 +70,6 @@ pub struct ReportedTask {
     pub is_flaky: bool,
     /// Its base, such as `main (3f9a21c)`, if the failed check also fails there.
     pub red_base: Option<String>,
-    /// If only its check has failed, why it would otherwise have needed attention.
-    #[serde(skip)]
-    pub(crate) review: Option<Vec<String>>,
-    /// Whether a merge has run that check since, so that its own failure is outdated.
-    #[serde(skip)]
-    pub(crate) is_rechecked: bool,
     #[serde(skip)]
     pub(crate) isolation: Isolation,
     #[serde(skip)]
@@ -92,6 +88,8 @@ pub struct ReportedTask {
     pub worktree: Option<ReportedBranch>,
     /// The merge status of its branch.
     pub result: Option<TaskResult>,
+    /// Where its piece of work stands.
+    pub work: WorkSummary,
 }
 
 /// The result of a completion check.
@@ -123,9 +121,6 @@ pub struct ReportedBranch {
     pub deletions: u64,
     #[serde(skip)]
     pub(crate) place: Option<String>,
-    /// Whether the task ran in a worker's clone, which has no merge queue.
-    #[serde(skip)]
-    pub(crate) is_of_clone: bool,
 }
 
 impl From<&Worktree> for ReportedBranch {
@@ -134,7 +129,6 @@ impl From<&Worktree> for ReportedBranch {
             repository: tree.repository.clone(),
             branch: tree.branch.clone(),
             place: tree.branch_in_words(),
-            is_of_clone: tree.remote.is_some(),
             is_committed: tree.is_committed,
             files: tree.stat.files,
             insertions: tree.stat.insertions,
@@ -145,7 +139,7 @@ impl From<&Worktree> for ReportedBranch {
 
 impl ReportedTask {
     /// The secrets of `task` and of the answer must be masked already. The caller adds the name, the label and the worktree.
-    pub(crate) fn of(task: &Run, facts: TaskFacts) -> ReportedTask {
+    pub(crate) fn of(task: &Run, facts: TaskFacts, work: WorkSummary) -> ReportedTask {
         let is_completed = task.state() == Some(Status::Completed);
         let has_failed = task.state() == Some(Status::Failed);
         let grounds = if has_failed { task.grounds() } else { Grounds::default() };
@@ -154,13 +148,7 @@ impl ReportedTask {
         });
         let detail = task.error_detail.as_deref().unwrap_or_default();
         let output = output_of(detail, grounds.unmet.is_some(), MAX_OUTPUT_LINES);
-        // What follows an agent's turn is the output of its check. The output of a command has no such boundary, so we
-        // blame its check only for a pytest collection error.
-        let is_of_check = facts.answer.is_some() || collection_error(detail).is_some();
-        let of_check = is_of_check.then(|| line_of_check(detail, &grounds)).flatten();
         let diagnosis = task.grounds().diagnosis;
-        let has_failed_check = grounds.diagnosis.is_some()
-            || grounds.unmet.as_ref().is_some_and(|it| it.check_end().is_some());
         let attempts = u32::try_from(task.lease_attempts).unwrap_or(0);
         let answer = facts.answer.map(|answer| {
             if task.needs_reply() { answer } else { shortened(&answer, MAX_ANSWER_CHARS) }
@@ -174,8 +162,7 @@ impl ReportedTask {
             ended_at: task.ended_at.or(task.updated_at).unwrap_or(task.created_at),
             seconds: facts.seconds,
             attempts,
-            reason: reason_of(task, &grounds, of_check)
-                .map(|reason| cut(&uncoloured(&reason), MAX_LINE)),
+            reason: reason_of(task).map(|reason| cut(&uncoloured(&reason), MAX_LINE)),
             check: match (&grounds.unmet, task.declared().filter(|_| task.needs_reply())) {
                 (Some(_), _) => Some(CheckResult::Failed),
                 (_, Some(asked)) if !asked.is_contract_met => {
@@ -187,10 +174,9 @@ impl ReportedTask {
             },
             is_flaky: diagnosis == Some(Diagnosis::Flaky),
             red_base: match &grounds.diagnosis {
-                Some(Diagnosis::RedBase(base)) => Some(base.clone()),
+                Some(Diagnosis::RedBase(base)) if !work.is_rechecked => Some(base.clone()),
                 _ => None,
             },
-            review: has_failed_check.then(|| grounds.attention.clone()),
             isolation: facts.settings.isolation(),
             diagnosis,
             agent_outcome: task.agent_outcome(),
@@ -198,45 +184,34 @@ impl ReportedTask {
             answer,
             denied_tools: facts.denied,
             cost: ReportCost::from(&facts.spent),
+            work,
             ..ReportedTask::default()
         }
     }
 
-    /// Whether `leasehold merge` would refuse it, since it ran in a worker's clone.
-    pub(crate) fn is_of_clone(&self) -> bool {
-        self.worktree.as_ref().is_some_and(|tree| tree.is_of_clone)
-    }
-
-    /// Whether its check has failed, and has passed in a merge since.
-    pub(crate) fn is_rescued(&self) -> bool {
-        self.is_rechecked && self.result.as_ref().is_some_and(|result| result.has_passed_merge)
-    }
-
-    /// Adds the merge status of its branch.
-    pub(crate) fn set_result(&mut self, result: Option<TaskResult>) {
-        let of_merge = result.as_ref().and_then(|result| result.diagnosis.clone());
+    /// Adds what more runs of its check have shown in its latest merge.
+    pub(crate) fn add_diagnosis(&mut self, of_merge: Option<Diagnosis>) {
         self.is_flaky |= of_merge == Some(Diagnosis::Flaky);
         self.diagnosis = self.diagnosis.take().or(of_merge);
-        let has_failed_merge = |it: &TaskResult| it.merge_task.is_some() && it.problem.is_some();
-        let is_outdated = |it: &TaskResult| {
-            it.has_passed_merge || self.diagnosis.is_some() && has_failed_merge(it)
-        };
-        if self.review.is_some() && result.as_ref().is_some_and(is_outdated) {
-            (self.is_rechecked, self.red_base) = (true, None);
-        }
-        self.result = result;
     }
 }
 
-fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<String>) -> Option<String> {
+/// Why a task did not simply complete.
+pub(super) fn reason_of(task: &Run) -> Option<String> {
+    let grounds = task.grounds();
     let attempts = match task.lease_attempts {
         ..=1 => String::new(),
         count => format!(" after {count} attempts"),
     };
-    if let Some(unmet) = &grounds.unmet {
+    if let Some(unmet) = grounds.unmet.as_ref().filter(|_| task.state() == Some(Status::Failed)) {
+        // What follows an agent's turn is the output of its check. The output of a command has no such boundary, so we
+        // blame its check only for a pytest collection error.
+        let detail = masked(task.error_detail.as_deref().unwrap_or_default());
+        let is_of_check = task.has_prompt() || collection_error(&detail).is_some();
         // The output of a check says more than its exit code.
-        let why = check_line.unwrap_or_else(|| unmet.brief());
-        // A red base has a notice of its own.
+        let line = is_of_check.then(|| line_of_check(&detail, &grounds)).flatten();
+        let why = line.unwrap_or_else(|| unmet.brief());
+        // A red base has a field of its own.
         let is_red = matches!(grounds.diagnosis, Some(Diagnosis::RedBase(_)));
         let advice = if is_red && !grounds.is_hopeless { String::new() } else { grounds.advice() };
         return Some(format!("check failed{attempts}: {why}{advice}"));
@@ -258,7 +233,7 @@ fn reason_of(task: &Run, grounds: &Grounds, check_line: Option<String>) -> Optio
 }
 
 /// The line with which an agent's check has failed, if the check ran to its end. `detail` must be masked already.
-pub(crate) fn line_of_check(detail: &str, grounds: &Grounds) -> Option<String> {
+pub(super) fn line_of_check(detail: &str, grounds: &Grounds) -> Option<String> {
     let has_exited = matches!(grounds.unmet.as_ref()?.check_end()?, CommandEnd::Failed(_));
     let output =
         (has_exited && !grounds.is_hopeless).then(|| output_of(detail, true, usize::MAX))?;

@@ -3,11 +3,12 @@
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::batch::BatchSection;
+use super::merged::HeldResult;
+use super::work::mark_of;
 use super::{NoticeSubject, Report, ReportedBatch, ReportedTask};
-use crate::domain::describe::quoted;
 use crate::domain::harmless::{cut, harmless, one_line};
 use crate::domain::markdown::prose;
-use crate::domain::merge::{ResultState, TaskResult};
+use crate::domain::work::state::WorkState;
 
 const GAP: &str = "  ";
 /// A longer label gets a line of its own.
@@ -81,6 +82,8 @@ struct Row {
 
 enum Detail {
     Command(String),
+    /// A command to type, which is never cut.
+    Advice(String),
     Output(String),
     Answer(String),
     /// A line that is wrapped, and never cut.
@@ -104,8 +107,12 @@ impl Row {
 
     fn of_batch(batch: &ReportedBatch, section: BatchSection) -> Row {
         let mark = match section {
-            BatchSection::Attention if batch.failed > 0 => ("✗", Tone::Bad),
-            BatchSection::Done if batch.completed == batch.total => ("✓", Tone::Good),
+            BatchSection::Attention if batch.has_open_failure => ("✗", Tone::Bad),
+            BatchSection::Done
+                if !batch.has_open_failure && batch.completed + batch.failed == batch.total =>
+            {
+                ("✓", Tone::Good)
+            }
             BatchSection::Attention | BatchSection::Done => ("!", Tone::Warning),
             BatchSection::Cancelled => ("–", Tone::Faint),
             BatchSection::Unfinished if batch.counts.running > 0 => ("●", Tone::Active),
@@ -117,13 +124,7 @@ impl Row {
     }
 
     fn of(task: &ReportedTask) -> Row {
-        let mark = match task.status.as_str() {
-            _ if task.needs_reply() => ("?", Tone::Warning),
-            "completed" | "failed" if task.problem().is_none() => ("✓", Tone::Good),
-            status if status == "completed" || task.is_rescued() => ("!", Tone::Warning),
-            "cancelled" | "skipped" => ("–", Tone::Faint),
-            _ => ("✗", Tone::Bad),
-        };
+        let mark = task.work.mark();
         let mut row = match (task.problem(), task.facts()) {
             (None, [duration, cost, notes]) => {
                 Row { cells: [duration, cost], ..Row::new(mark, &task.label, &notes) }
@@ -153,65 +154,26 @@ impl Row {
             .extend(task.unnamed_command().map(|command| Detail::Command(one_line(command))));
         row.details
             .extend(output.iter().map(|line| Detail::Output(harmless(&line.replace('\t', GAP)))));
-        let name = quoted(task.label.rsplit(' ').next().unwrap_or_default());
         let answer = task.answer.as_deref().map(prose);
         if task.needs_reply() {
             let lines = answer.iter().flat_map(|answer| answer.lines());
             row.details.splice(..0, lines.map(|line| Detail::Whole(one_line(line))));
-            row.details.push(Detail::Command(harmless(&format!("leasehold reply {name} TEXT"))));
         } else {
             row.details.extend(answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
-            if let Some(result) = task.result.as_ref().filter(|result| result.problem.is_some()) {
-                let review = match result.merge_task.as_ref().filter(|_| !result.was_merged) {
-                    Some(id) => format!("leasehold log {id:.8}"),
-                    None => format!("leasehold diff {name}"),
-                };
-                // The problem of a discard has its own advice.
-                let verbs = [
-                    ("discard", result.was_merged),
-                    ("merge", !task.is_merged() && !task.is_of_clone()),
-                ];
-                let verbs = verbs.into_iter().filter(|(_, applies)| *applies);
-                row.details.push(Detail::Command(harmless(&review)));
-                row.details.extend(before_merge(task, result, &name));
-                let commands = verbs
-                    .map(|(verb, _)| format!("leasehold {verb} {name}"))
-                    .chain(ways_from_clone(task, result, &name));
-                row.details.extend(commands.map(|command| Detail::Command(harmless(&command))));
-            }
+        }
+        row.details.extend(task.hint().map(|hint| Detail::Whole(hint.into())));
+        for (command, condition) in task.advice() {
+            row.details.push(Detail::Advice(harmless(&command)));
+            row.details.extend(condition.map(|words| Detail::Whole(format!("This {words}."))));
         }
         row
     }
-}
 
-/// What to do first, if another merge would only fail in the same way.
-fn before_merge(task: &ReportedTask, result: &TaskResult, name: &str) -> Vec<Detail> {
-    let tree = task.worktree.as_ref().filter(|tree| !tree.is_of_clone && !task.is_merged());
-    let Some(branch) = tree.and_then(|tree| tree.branch.as_ref()) else { return Vec::new() };
-    let advice = |text: String| Detail::Whole(one_line(&text));
-    if result.repairs > 0 && !result.was_merged {
-        vec![
-            advice(format!(
-                "Another merge may pay for more repairs. Fix {branch} first, or reply."
-            )),
-            Detail::Command(harmless(&format!("leasehold reply {name} TEXT"))),
-        ]
-    } else if task.title.is_none() && result.state == ResultState::Conflicting {
-        vec![advice(format!("Resolve the conflict on {branch} before you merge it."))]
-    } else {
-        Vec::new()
+    /// A result of a merged branch that has its own row in another section, or none.
+    fn of_held(result: &HeldResult) -> Row {
+        let mark = result.state.map_or(("–", Tone::Faint), mark_of);
+        Row { is_wide: true, ..Row::new(mark, &result.name, &result.in_words()) }
     }
-}
-
-/// The commands to advise instead of `leasehold merge` for a result from a worker's clone.
-fn ways_from_clone(task: &ReportedTask, result: &TaskResult, name: &str) -> Vec<String> {
-    let tree = task.worktree.as_ref().filter(|tree| tree.is_of_clone);
-    let Some(branch) = tree.and_then(|tree| tree.branch.as_ref()) else { return Vec::new() };
-    let prompt = format!("Merge {}, and resolve the conflicts", result.base_branch);
-    // Only the work of an agent has a title.
-    let reply = (task.title.is_some() && result.state == ResultState::Conflicting)
-        .then(|| format!("leasehold reply {name} {}", quoted(&prompt)));
-    reply.into_iter().chain([format!("git merge {}", quoted(branch))]).collect()
 }
 
 impl Report {
@@ -245,45 +207,37 @@ impl Report {
             .map(|tasks| Row::new(("○", Tone::Warning), &tasks.label, &tasks.in_words()));
         let some_rows =
             |tasks: Vec<&ReportedTask>| tasks.into_iter().map(Row::of).collect::<Vec<_>>();
-        let mut sections = vec![
-            (
-                "NEEDS ATTENTION",
-                attention,
-                self.omitted_attention().map(|words| format!("… {words}: see `leasehold list`")),
-            ),
-            (
-                "DONE",
-                with_batches(BatchSection::Done, some_rows(self.unmerged(&self.done))),
-                more(self.omitted_done(), "--status completed"),
-            ),
-            (
-                "STILL OPEN",
-                some_rows(self.unmerged(&self.still_open)),
-                more(self.omitted_open(), "--status completed"),
-            ),
-            (
-                "CANCELLED",
-                with_batches(BatchSection::Cancelled, rows(&self.cancelled)),
-                more(self.omitted_cancelled(), "--status cancelled"),
-            ),
-            (
-                "NOT FINISHED",
-                with_batches(BatchSection::Unfinished, running.chain(waiting).collect()),
-                more(self.omitted_unfinished(), "--group waiting"),
-            ),
-        ];
-        let titles = self
-            .merged_branches
-            .iter()
-            .map(|branch| format!("READY  {}", harmless(&branch.command())));
-        let titles: Vec<String> = titles.collect();
-        let ready = self.merged_branches.iter().zip(&titles).map(|(branch, title)| {
+        let omitted = self.omitted_attention();
+        let omitted = omitted.map(|words| format!("… {words}: see `leasehold list`"));
+        let mut sections = vec![("NEEDS YOU".to_owned(), attention, omitted)];
+        for branch in &self.merged_branches {
             let mark = if branch.is_sound() { ("✓", Tone::Good) } else { ("!", Tone::Warning) };
-            let mut rows = some_rows(self.tasks_of(branch));
-            rows.insert(0, Row { is_wide: true, ..Row::new(mark, "together", &branch.in_words()) });
-            (title.as_str(), rows, None)
-        });
-        sections.splice(1..1, ready);
+            let together = Row { is_wide: true, ..Row::new(mark, "together", &branch.in_words()) };
+            let results = self.contents_of(branch).into_iter();
+            let rows = results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::of));
+            let title = format!("READY  {}", harmless(&branch.command()));
+            sections.push((title, [together].into_iter().chain(rows).collect(), None));
+        }
+        for group in self.result_groups() {
+            let mut rows = some_rows(group.tasks);
+            if group.state == WorkState::Done {
+                rows = with_batches(BatchSection::Done, rows);
+            }
+            let footer = more(group.omitted, "--status completed");
+            sections.push((group.title.to_uppercase(), rows, footer));
+        }
+        sections.push((
+            "CANCELLED".into(),
+            with_batches(BatchSection::Cancelled, rows(&self.cancelled)),
+            more(self.omitted_cancelled(), "--status cancelled"),
+        ));
+        let unfinished = some_rows(self.unfinished_results());
+        let unfinished = unfinished.into_iter().chain(running).chain(waiting).collect();
+        sections.push((
+            "NOT FINISHED".into(),
+            with_batches(BatchSection::Unfinished, unfinished),
+            more(self.omitted_unfinished(), "--group waiting"),
+        ));
         let labels = sections.iter().flat_map(|(_, rows, _)| rows).map(|row| row.label.width());
         let label = labels.filter(|width| *width <= MAX_LABEL && style.width >= NARROW).max();
         let layout = Layout { style, indent: 2 + label.map_or(0, |width| width + GAP.len()) };
@@ -364,6 +318,9 @@ impl Layout<'_> {
         let faint = |line: String| vec![(self.style.paint)(&cut(&line, room), Tone::Faint)];
         match detail {
             Detail::Command(command) => faint(format!("$ {command}")),
+            Detail::Advice(command) => {
+                vec![(self.style.paint)(&format!("$ {command}"), Tone::Faint)]
+            }
             Detail::Output(line) => faint(format!("│ {line}")),
             Detail::Answer(answer) => shortened(answer, room),
             Detail::Whole(line) => wrapped(line, room),

@@ -1,7 +1,5 @@
 //! The sentences of a report. The text, the Markdown and the page differ only in their layout.
 
-use std::collections::BTreeMap;
-
 use super::batch::BatchSection;
 use super::phrases::{at_least, dollars, grouped};
 use super::{
@@ -12,12 +10,14 @@ use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::compat::stored_text::{has_reopening, spawn_error};
 use crate::domain::describe::quoted;
 use crate::domain::isolation::Isolation;
-use crate::domain::merge::{MERGED_PREFIX, ResultState};
+use crate::domain::merge::MERGED_PREFIX;
 use crate::domain::missed::MissedCause;
 use crate::domain::notation::{length_in_words, size_in_words};
 use crate::domain::payer::Payer;
 use crate::domain::timestamp;
 use crate::domain::words::{plural, short_id};
+use crate::domain::work::advice::Step;
+use crate::domain::work::state::{WorkReason, WorkState};
 
 /// Something other than the outcome of a task that needs attention.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -49,29 +49,29 @@ pub enum NoticeSubject {
 
 impl Report {
     pub(crate) fn with_headline(self) -> Report {
-        let (counts, attention) = (self.counts, self.attention_count());
-        let has_ended = counts.done + counts.attention + counts.cancelled + counts.superseded > 0;
-        let done = counts.done.saturating_sub(counts.merged);
-        let mut parts = vec![match counts.merged {
-            0 if has_ended => format!("{done} done"),
-            0 => "no tasks ended".into(),
-            merged => format!("{merged} merged"),
-        }];
+        let counts = self.counts;
+        let mut states = self.states.clone();
+        let with_branch = self.states.total();
+        states.add(WorkState::Done, (counts.done + counts.still_open).saturating_sub(with_branch));
+        states.add(WorkState::NeedsYou, self.attention_count());
+        // Their merges and replies are counted as tasks below.
+        states.remove(WorkState::Running);
+        states.remove(WorkState::Waiting);
+        let mut parts = states.in_words();
+        if counts.done + counts.attention + counts.cancelled + counts.superseded == 0 {
+            parts.insert(0, "no tasks ended".into());
+        }
         let others = [
-            (if counts.merged > 0 { done } else { 0 }, "done"),
-            (attention, if attention == 1 { "needs attention" } else { "need attention" }),
-            (counts.still_open, "still open"),
             (counts.cancelled, "cancelled"),
             (counts.running, "running"),
             (self.interrupted, "interrupted"),
             (counts.waiting.saturating_sub(self.interrupted), "waiting"),
         ];
-        parts.extend(
-            others
-                .iter()
-                .filter(|(count, _)| *count > 0)
-                .map(|(count, words)| format!("{count} {words}")),
-        );
+        let others = others.iter().filter(|(count, _)| *count > 0);
+        parts.extend(others.map(|(count, words)| format!("{count} {words}")));
+        if parts.is_empty() {
+            parts.push(WorkState::Done.counted(0));
+        }
         let mut cost = self.cost_in_words().map(|cost| format!(" · {cost}")).unwrap_or_default();
         cost.extend(
             self.quotas.iter().map(|quota| format!(" · {}: {}", quota.name, quota.in_words())),
@@ -99,7 +99,7 @@ impl Report {
             + trees
     }
 
-    /// Describes the red bases, the batches with failures, and the blocked tasks, closed limits, GPUs, missed runs and kept worktrees.
+    /// Describes the batches with failures, and the blocked tasks, closed limits, GPUs, missed runs and kept worktrees.
     pub fn notices(&self) -> Vec<Notice> {
         let blocked = self.blocked.iter().map(|tasks| Notice {
             subject: NoticeSubject::Task(tasks.task_id.clone()),
@@ -131,44 +131,13 @@ impl Report {
             label: format!("GPU {}", gpu.id),
             text: format!("on {}, {}", gpu.host, gpu.reason),
         });
-        self.red_bases()
-            .into_iter()
-            .chain(batches)
+        batches
             .chain(gpus)
             .chain(blocked)
             .chain(limits)
             .chain(missed)
             .chain(self.kept_worktrees.iter().map(worktree_notice))
             .collect()
-    }
-
-    /// One notice for each base on which the checks of failed tasks fail too.
-    fn red_bases(&self) -> Vec<Notice> {
-        let mut bases: BTreeMap<&String, Vec<&ReportedTask>> = BTreeMap::new();
-        for task in &self.attention {
-            task.red_base.iter().for_each(|base| bases.entry(base).or_default().push(task));
-        }
-        let notice = |(base, tasks): (&String, Vec<&ReportedTask>)| {
-            let names = Vec::from_iter(tasks.iter().map(|task| &*task.label)).join(", ");
-            let hint = match tasks[0].isolation {
-                Isolation::Full => {
-                    " It ran with `isolate = true`, and may need \"files\" for a database or a download."
-                }
-                _ => "",
-            };
-            let command = match tasks.iter().any(|task| task.is_of_clone()) {
-                true => "leasehold reply NAME 'Merge the base branch'",
-                false => "leasehold merge NAME",
-            };
-            Notice {
-                subject: NoticeSubject::Task(tasks[0].id.clone()),
-                label: "red base".into(),
-                text: format!(
-                    "the check also fails on {base}, without the work of {names}.{hint} Once it passes there, `{command}` checks that work again"
-                ),
-            }
-        };
-        bases.into_iter().map(notice).collect()
     }
 
     fn limit_notice(&self, limit: &ClosedLimit) -> Notice {
@@ -283,29 +252,46 @@ impl ReportedBranch {
 }
 
 impl ReportedTask {
-    /// Whether its agent has asked a question, or is blocked.
+    /// Whether its agent has asked a question or is blocked, and still waits for the reply.
     pub fn needs_reply(&self) -> bool {
-        self.agent_outcome.is_some_and(AgentOutcome::needs_reply)
+        self.work.state == WorkState::NeedsYou
+            && self.agent_outcome.is_some_and(AgentOutcome::needs_reply)
     }
 
-    /// The reason, and the denied tools of a task that has other trouble too. A question is left to the answer.
+    /// Why it needs its user or was cancelled, with its denied tools. A question is left to the answer.
     pub fn problem(&self) -> Option<String> {
-        let of_merge = self.result.as_ref().and_then(|result| result.problem.clone());
-        of_merge.into_iter().chain(self.own_problem()).reduce(|a, b| format!("{a}; {b}"))
+        let problem = match self.work.state {
+            WorkState::NeedsYou => &self.work.brief,
+            _ if self.status == "cancelled" => self.reason.as_ref()?,
+            _ if self.work.has_doubts => &self.work.brief,
+            _ => return None,
+        };
+        let is_told = self.status == "completed" || self.needs_reply() || self.work.is_rechecked;
+        if self.denied_tools.is_empty() || is_told {
+            return Some(problem.clone());
+        }
+        Some(format!("{problem}; denied: {}", self.denied_tools.join(", ")))
     }
 
-    fn own_problem(&self) -> Option<String> {
-        if let Some((_, verb)) = self.agent_outcome.and_then(AgentOutcome::failure) {
-            return Some(verb.into());
-        }
-        if self.is_rechecked {
-            return Some(self.review.as_ref()?.join("; ")).filter(|why| !why.is_empty());
-        }
-        let (reason, denied) = (self.reason.as_ref()?, self.denied_tools.join(", "));
-        Some(match denied.is_empty() || self.status == "completed" {
-            true => reason.clone(),
-            false => format!("{reason}; denied: {denied}"),
-        })
+    /// The commands to type next, each with its purpose if it would mislead without. A plain command that has failed gets none, and
+    /// neither does a result whose heading or branch says how to take it.
+    pub fn advice(&self) -> Vec<(String, Option<&'static str>)> {
+        let is_stuck = self.work.state == WorkState::NeedsYou
+            && (self.title.is_some() || self.worktree.is_some());
+        let is_astray = self.work.reason == WorkReason::NotImported
+            || self.work.reason == WorkReason::BaseGone && !self.work.is_in_merged_branch;
+        let name = quoted(self.label.rsplit(' ').next().unwrap_or_default());
+        let steps = self.work.steps.iter().filter(|_| is_stuck || is_astray);
+        let advice =
+            |step: &Step| (step.command(&name), step.has_condition().then(|| step.purpose()));
+        steps.map(advice).collect()
+    }
+
+    /// A likely cause of a red base.
+    pub(super) fn hint(&self) -> Option<&'static str> {
+        (self.work.reason == WorkReason::RedBase && self.isolation == Isolation::Full).then_some(
+            "Its check ran with `isolate = true`, and may need \"files\" for a database or a download.",
+        )
     }
 
     /// The duration, the cost, and notes such as `check passed`. Each may be empty.
@@ -317,12 +303,16 @@ impl ReportedTask {
             Some(diagnosis) => diagnosis.in_words(),
             None => "check passed".into(),
         };
+        let has_untold_failure = self.check == Some(CheckResult::Failed)
+            && self.needs_reply()
+            && self.red_base.is_none()
+            && !self.work.is_rechecked;
         let notes = [
             (self.reply_to.is_some(), "reply"),
             (self.retry_of.is_some() && self.reply_to.is_none(), "retry"),
             (self.check == Some(CheckResult::Passed), passed.as_str()),
-            (self.check == Some(CheckResult::Failed) && self.needs_reply(), "check failed"),
-            (self.is_rescued(), "check passed in its merge"),
+            (has_untold_failure, "check failed"),
+            (self.work.is_rechecked && !has_obstacle, "check passed in its merge"),
         ];
         let mut notes: Vec<String> = notes
             .into_iter()
@@ -332,17 +322,13 @@ impl ReportedTask {
         notes.extend(self.host.iter().filter(|_| self.is_remote).map(|host| format!("on {host}")));
         if let Some(result) = self.result.as_ref().filter(|result| result.problem.is_none()) {
             notes.extend((result.repairs > 0).then(|| plural(result.repairs, "repair")));
-            let is_evident = match result.state {
-                ResultState::Open => result.merge_task.is_none(),
-                ResultState::Merged => !self.needs_reply(),
-                state => state == ResultState::Unknown,
-            };
-            let name = quoted(self.label.rsplit(' ').next().unwrap_or_default());
-            notes.extend((!is_evident).then(|| match result.state {
-                ResultState::NotImported => format!("import it with `leasehold wait {name}`"),
-                _ => result.in_words(),
-            }));
         }
+        // The heading of a merged branch says where its results are, and the branch's column what is not imported.
+        let is_evident = !self.work.has_warnings
+            && matches!(self.work.reason, WorkReason::InMergedBranch | WorkReason::NotImported);
+        notes.extend(
+            self.work.note().filter(|_| !is_evident && self.problem().is_none()).map(Into::into),
+        );
         [
             self.seconds.map(duration).unwrap_or_default(),
             self.total_cost.unwrap_or(self.cost).in_words().unwrap_or_default(),
@@ -353,7 +339,7 @@ impl ReportedTask {
     /// The output, unless the reason already says all of it.
     pub fn further_output(&self) -> &[String] {
         match (&self.output[..], &self.reason) {
-            _ if self.is_rechecked => &[],
+            _ if self.work.is_rechecked || self.work.is_settled() => &[],
             ([line], Some(reason)) if reason.contains(spawn_error(line).unwrap_or(line).trim()) => {
                 &[]
             }

@@ -82,9 +82,8 @@ impl Runner {
             _ => {}
         }
         if let Some(failure) = &unmet {
-            // An agent that waits for a reply is not retried.
-            let needs_reply = outcome.turn.as_ref().is_some_and(|turn| turn.needs_reply);
-            let files = files.filter(|_| wanted.is_agent && !needs_reply);
+            // An agent that asks or is blocked gets no retry, but its user must learn of a red base.
+            let files = files.filter(|_| wanted.is_agent);
             diagnosis = files
                 .map(|files| self.diagnose(tree, wanted, failure, &files))
                 .transpose()?

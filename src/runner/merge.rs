@@ -68,7 +68,7 @@ impl Merge<'_> {
                     self.tree.record.diagnosis = Some(diagnosis);
                 }
                 cause @ (Some(Diagnosis::RedBase(_)) | None) => {
-                    let proven = candidate.old.as_ref().filter(|_| check.of.has_passed);
+                    let proven = candidate.old.as_deref().filter(|_| check.of.has_passed);
                     let proven = proven.unwrap_or(&candidate.work.base);
                     if let Some(verdict) = self.outage(candidate, check, &failure, proven)? {
                         return Ok(verdict);
@@ -181,11 +181,11 @@ impl Merge<'_> {
         let is_innocent = match check.of.has_passed {
             true => commit == start || fails(start)?,
             // The check may need the work, such as a new test.
-            false => *base != work.base && fails(base)? && !fails(&work.base)?,
+            false => **base != *work.base && fails(base)? && !fails(&work.base)?,
         };
         let is_own = check.of.task_ids.contains(&request.task);
         let fails_alone = !is_innocent
-            && (*start == work.base
+            && (**start == *work.base
                 || (is_own || !check.of.has_passed)
                     && self.run_silently(check, &work.head)?.is_some());
         // If the base fails too, no change to the merge can help.

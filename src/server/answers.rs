@@ -5,7 +5,7 @@ mod batch;
 use jiff::Timestamp;
 use std::collections::BTreeMap;
 
-use leasehold::client::{ReportCost, TaskDetail, TaskResult, TaskSummary, TaskUsage};
+use leasehold::client::{ReportCost, TaskDetail, TaskResult, TaskSummary, TaskUsage, WorkSummary};
 use leasehold::domain::event::EventId;
 use leasehold::domain::gpus::WorkerGpus;
 use leasehold::domain::json::{Map, Value};
@@ -25,9 +25,8 @@ use serde::{Serialize, Serializer};
 
 use super::problem::without_advice;
 use crate::view::results::{Definition, Reported};
-use crate::view::tasks::{
-    attention_of, command_of, duration_of, outcome_of, purpose_of, status_of,
-};
+use crate::view::tasks::{attention_of, command_of, duration_of, outcome_of, purpose_of};
+use crate::view::work::{note_of, shows_state, status_of};
 use crate::view::worktrees::left_by;
 pub(crate) use batch::{BATCH_MEDIA, BatchPlace, OrBatch, ShownBatch, media_of};
 
@@ -84,6 +83,13 @@ pub(crate) struct Task {
     pub purpose: String,
     #[serde(skip)]
     pub status_in_words: String,
+    /// Whether those words are the state of its work, and what a list says beside them.
+    #[serde(skip)]
+    pub shows_state: bool,
+    #[serde(skip)]
+    pub note: Option<String>,
+    /// Where its piece of work stands: the task with its replies, repairs and merges.
+    pub work: WorkSummary,
     /// USER@HOST or the name of a token. null if none was recorded.
     pub submitter: Option<String>,
     #[serde(skip)]
@@ -167,13 +173,26 @@ impl Task {
         self.state == Some(Status::Running)
     }
 
-    pub(crate) fn of(task: &Run, summary: TaskSummary, reason: Option<String>) -> Task {
+    pub(crate) fn of(
+        task: &Run,
+        summary: TaskSummary,
+        work: WorkSummary,
+        reason: Option<String>,
+    ) -> Task {
         let is_running = task.state() == Some(Status::Running);
+        let reason = reason.map(|reason| secret::masked(&without_advice(&reason)));
         let seconds = duration_of(task, &summary).filter(|seconds| seconds.is_finite());
         Task {
             id: task.id.clone(),
             purpose: purpose_of(task, &summary),
-            status_in_words: status_of(task).into(),
+            status_in_words: status_of(task, &work).into(),
+            shows_state: shows_state(task, &work),
+            note: match &reason {
+                Some(reason) => Some(reason.clone()),
+                None if shows_state(task, &work) => note_of(task, &work, summary.is_retried),
+                None => outcome_of(task),
+            },
+            work,
             title: summary.title,
             total_cost: summary.total_cost,
             short_id: summary.short_id,
@@ -184,9 +203,7 @@ impl Task {
             status: task.status.clone(),
             kind: task.action_kind.clone(),
             command: command_of(task),
-            reason: reason
-                .map(|reason| secret::masked(&without_advice(&reason)))
-                .or_else(|| outcome_of(task)),
+            reason: reason.or_else(|| outcome_of(task)),
             worker: task.leased_by.clone().filter(|_| is_running),
             host: summary.host,
             is_remote: summary.is_remote,
@@ -243,8 +260,8 @@ pub(crate) struct WholeTask {
 
 impl WholeTask {
     /// `reason` says why the task is waiting.
-    pub(crate) fn of(detail: &TaskDetail, reason: Option<String>) -> WholeTask {
-        let task = Task::of(&detail.task, detail.summary.clone(), reason)
+    pub(crate) fn of(detail: &TaskDetail, work: WorkSummary, reason: Option<String>) -> WholeTask {
+        let task = Task::of(&detail.task, detail.summary.clone(), work, reason)
             .with_worktree(&detail.task, detail.worktree.as_ref());
         WholeTask {
             task: Task { batch: detail.batch.clone().map(BatchPlace::from), ..task },

@@ -235,7 +235,7 @@ pub(crate) fn endpoints() -> Vec<Endpoint> {
         Endpoint::new(
             get("/report"),
             Read,
-            "Report what needs attention, and the results of a period",
+            "Report what needs you, and the results of a period",
             report,
         ),
         Endpoint::new(get("/workers"), Read, "List the running workers", workers),

@@ -163,7 +163,7 @@ impl Web {
     ) -> Answer<ShownBatch> {
         match timeout {
             Some(timeout) => self.awaited_batch(&self.wait_batch(batch, timeout).await?).await,
-            None => Ok(batch.into()),
+            None => Ok(self.tallied(batch).await?.into()),
         }
     }
 

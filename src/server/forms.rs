@@ -162,12 +162,14 @@ pub(crate) struct ReplyForm {
 }
 
 /// The options of a merge or a revert.
-#[derive(Debug, Deserialize, JsonSchema)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct MergeForm {
     /// Variables, such as those whose values were erased when the task ended.
     #[serde(default)]
     pub env: std::collections::BTreeMap<String, String>,
+    /// For a merge, a local branch that replaces the task's base, such as one that was deleted or renamed.
+    pub into: Option<String>,
 }
 
 /// A limit.

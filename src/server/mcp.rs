@@ -38,18 +38,23 @@ use super::access::Scope;
 use super::answers::{OrBatch, Task as Shown, Time};
 use super::api::Period;
 use super::endpoint::{MOST_BYTES, leave_unread, read_body};
+use super::forms::MergeForm;
 use super::forms::{AttemptNumber, RetryForm, Within, status};
 use super::live::watch;
 use super::logs::Wanted;
 use super::problem::{Problem, without_advice};
 use super::{Web, allowed, merges};
 use crate::view::harmless::{Terminal, harmless, last_line};
-use crate::view::merges::{Decision, standing};
+use crate::view::merges::Decision;
 use crate::view::patch::harmless_code;
 use crate::view::results::{Reported, results_in_words};
+use crate::view::work::{advice_in_words, in_words};
 use crate::view::worktrees::{NO_CHANGES, Stat, TaskWorktree, notes};
 use batches::changed;
 use deadline::{Deadline, unfinished};
+use leasehold::client::WorkState;
+use leasehold::domain::words::short_id;
+use leasehold::internal::waits::{self, deciding_step};
 use schemas::input_schema;
 
 /// A log has about 4,000 tokens unless more is asked for.
@@ -82,6 +87,16 @@ for many parameters.";
 struct Named {
     /// Its id, id prefix or name.
     task: String,
+}
+
+/// A task or a batch to merge.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct Merge {
+    /// Its id, id prefix or name.
+    task: String,
+    /// A local branch that replaces its base, such as one that was deleted or renamed.
+    into: Option<String>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -265,17 +280,12 @@ impl Mcp {
 
     /// How a task is, with the end of its output. The failure of a task or of its merge is an error of the tool.
     async fn result(&self, task: &Run) -> Result<CallToolResult, Problem> {
-        let merge = self.web.deciding_merge(task).await?;
+        let step = deciding_step(&self.web.queue, task).await?;
         let mut text = self.headline(task).await?;
-        text.extend(
-            self.web
-                .task_result(task)
-                .await?
-                .map(|result| format!("\nresult: {}", harmless(&standing(&result)))),
-        );
-        text.extend(
-            merge.as_ref().map(|merge| format!("\n{}", harmless(&merges::in_words(merge)))),
-        );
+        let work = self.web.impatient().work_state(task).await?;
+        if let Some((merge, outcome)) = step.as_ref().filter(|_| work.state != WorkState::Dropped) {
+            text += &format!("\n{}", harmless(&merges::in_words(merge, *outcome)));
+        }
         let reported = Reported::from(self.web.queue.agent_result(&task.id).await?);
         text.extend(reported.cost().map(|cost| format!("\ncost: {cost}")));
         let answer =
@@ -291,14 +301,14 @@ impl Mcp {
             let log = bounded(&log, bytes);
             text += &format!("\n\n{}", if part.pieces.is_empty() { log } else { part.noted(log) });
         }
-        let last = merge.as_ref().unwrap_or(task);
+        let (last, outcome) = step.unwrap_or_else(|| (task.clone(), waits::outcome_of(task)));
         let is_over = last.has_ended();
         if !is_over {
             text += &unfinished(&task.id, last.state() == Some(Status::Running));
-            text += &self.lack(last).await?;
+            text += &self.lack(&last).await?;
         }
         let content = vec![ContentBlock::text(text)];
-        Ok(match is_over && last.status != "completed" {
+        Ok(match is_over && !outcome.is_success() {
             true => CallToolResult::error(content),
             false => CallToolResult::success(content),
         })
@@ -307,7 +317,17 @@ impl Mcp {
     /// A task in one line, and its worktree.
     async fn headline(&self, task: &Run) -> Told {
         let detail = self.web.queue.detail(&task.id).await?;
-        let mut text = line(&self.web.described(&detail).await?.task);
+        let shown = self.web.described(&detail).await?.task;
+        let mut text = line(&shown);
+        if shown.shows_state && shown.is_over() {
+            // The line of an earlier turn or of a merge says how that task has ended.
+            text.extend(
+                (shown.id != shown.work.task)
+                    .then(|| format!("\nwork: {}", harmless(&in_words(&shown.work)))),
+            );
+            let advice = advice_in_words(&shown.work, &short_id(&shown.work.task));
+            text.extend(advice.iter().map(|advice| format!("\nnext: {}", harmless(advice))));
+        }
         let Some(tree) = TaskWorktree::of(&detail) else { return Ok(text) };
         let branch = |name| format!("{name}; call diff for its changes");
         let facts = [
@@ -404,15 +424,19 @@ impl Mcp {
                 line(&self.web.reply(&task, &text, &NewTry::default(), changes).await?)
             }
             "merge" => self.decide(Decision::Merge, read(arguments)?).await?,
-            "discard" => self.decide(Decision::Discard, read(arguments)?).await?,
+            "discard" => {
+                let Named { task } = read(arguments)?;
+                self.decide(Decision::Discard, Merge { task, into: None }).await?
+            }
             other => return Err(Problem::invalid(format!("there is no tool {other:?}"))),
         };
         Ok(CallToolResult::success(vec![ContentBlock::text(told)]).into())
     }
 
-    async fn decide(&self, decision: Decision, named: Named) -> Told {
+    async fn decide(&self, decision: Decision, named: Merge) -> Told {
         self.need(Scope::Operate)?;
-        let done = self.web.decide(decision, &named.task, Default::default()).await?;
+        let form = MergeForm { into: named.into, ..MergeForm::default() };
+        let done = self.web.decide(decision, &named.task, form).await?;
         let skipped = done.skipped.iter().map(|skipped| &skipped.message);
         let mut lines: Vec<_> = done.changes().chain(skipped).map(|line| harmless(line)).collect();
         lines.extend(done.warnings.iter().map(|warning| format!("warning: {warning}")));
@@ -537,8 +561,9 @@ impl Mcp {
             at.and_then(Time::of).map(|time| json!(time).as_str().unwrap_or_default().to_owned())
         };
         let created = time(Some(run.created_at)).unwrap_or_default();
-        let (id, merge) = (run.id.clone(), self.web.deciding_merge(run).await?);
-        let run = merge.as_ref().unwrap_or(run);
+        let id = run.id.clone();
+        let step = deciding_step(&self.web.queue, run).await?;
+        let run = step.as_ref().map_or(run, |(merge, _)| merge);
         let changed = time(run.updated_at).unwrap_or_else(|| created.clone());
         let status = match run.state() {
             Some(Status::Cancelled) => TaskStatus::Cancelled,
@@ -603,7 +628,7 @@ fn line(task: &Shown) -> String {
         format!(", {}", crate::view::times::length(seconds.round()))
     });
     let host = task.remote_host().map_or(String::new(), |host| format!(" on {}", harmless(host)));
-    let reason = task.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
+    let reason = task.note.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
     let left = task.left.as_deref().map_or(String::new(), |left| format!(" ({left})"));
     let mut command: String = task.purpose.chars().take(200).collect();
     if let Some(place) = &task.batch {
@@ -703,7 +728,7 @@ Give command as a list, such as [\"make\", \"test\"]: a string is a line for sh.
             "Queue a follow-up in the session of an agent's task. Returns the id of the new task.",
             runs(),
         ),
-        tool::<Named>(
+        tool::<Merge>(
             "merge",
             "Queue the merge of a task's or a batch's results into the branch leasehold-merged/BASE, which advances only if the checks pass.",
             runs(),
@@ -716,7 +741,7 @@ Give command as a list, such as [\"make\", \"test\"]: a string is a line for sh.
         tool::<List>("list", "List tasks, newest first.", reads()),
         tool::<Period>(
             "report",
-            "Summarize a period: what needs attention, and each result with its branch and cost.",
+            "Summarize a period: what needs your user, and each result with its branch and cost.",
             reads(),
         ),
     ]

@@ -1,20 +1,22 @@
 //! Merges and discards for HTTP and MCP, and their part in a wait.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use leasehold::client::{MergeOptions, MergePlan, Selection, TaskResult};
+use leasehold::Queue;
+use leasehold::client::{MergeOptions, MergePlan, Selection, TaskResult, WorkState};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::TARGET;
-use leasehold::internal::{Sort, is_completed_merge};
+use leasehold::internal::waits::{Obstacle, WaitOutcome, deciding_step, unmerged};
+use leasehold::internal::{Sort, impatient, open_failures};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 
 use super::Web;
-use super::answers::{ShownBatch, WholeTask};
+use super::answers::{ShownBatch, Task, WholeTask};
+use super::forms::MergeForm;
 use super::problem::{Answer, Problem};
-use crate::view::merges::{Decision, Merges, REPAIR};
+use crate::view::merges::{Decision, Merges};
 use crate::view::tasks::outcome_of;
 
 /// The rest of a response does not wait longer for git.
@@ -28,31 +30,32 @@ impl Web {
         &self,
         decision: Decision,
         word: &str,
-        env: BTreeMap<String, String>,
+        form: MergeForm,
     ) -> Answer<Merges> {
-        let web = self.for_follow_up(!env.is_empty(), decision.verb())?;
-        let plan = web.plan(decision, word, env).await?;
+        let web = self.for_follow_up(!form.env.is_empty(), decision.verb())?;
+        let plan = web.plan(decision, word, form).await?;
         Ok(Merges::of(&web.queue.apply_plan(plan).await?, decision))
     }
 
     /// Why the button for a decision would be refused. Nothing if git does not answer in time.
     pub(super) async fn decision_refusal(&self, decision: Decision, id: &str) -> Option<Problem> {
-        let plan = self.reviewer.as_deref().unwrap_or(self).plan(decision, id, BTreeMap::new());
+        let plan =
+            self.reviewer.as_deref().unwrap_or(self).plan(decision, id, MergeForm::default());
         tokio::time::timeout(GIT_TIMEOUT, plan).await.ok()?.err()
     }
 
-    async fn plan(
-        &self,
-        decision: Decision,
-        word: &str,
-        env: BTreeMap<String, String>,
-    ) -> Answer<MergePlan> {
-        self.allow_variables(env.keys())?;
+    async fn plan(&self, decision: Decision, word: &str, form: MergeForm) -> Answer<MergePlan> {
+        self.allow_variables(form.env.keys())?;
+        if decision == Decision::Discard && form.into.is_some() {
+            return Err(Problem::invalid("into applies only to a merge"));
+        }
         // A pattern is not found.
         self.queue.lookup(word).await?;
         let selection = Selection::of([word]);
         let mut options = MergeOptions::default();
-        (options.env, options.caller) = (env, self.caller_variables());
+        options.env = form.env;
+        options.into = form.into;
+        options.caller = self.caller_variables();
         let plan = match decision {
             Decision::Merge => self.queue.plan_merge(&selection, &options).await?,
             Decision::Discard => self.queue.plan_discard(&selection, &options).await?,
@@ -70,18 +73,36 @@ impl Web {
         Ok(result.unwrap_or(Ok(None))?)
     }
 
-    /// The merge or repair that decides the outcome of a wait in place of this task.
-    pub(super) async fn deciding_merge(&self, task: &Run) -> Answer<Option<Run>> {
-        if !task.has_ended() || task.execution_target.as_deref() != Some(TARGET) {
-            return Ok(None);
+    /// The queue for showing work. If git does not answer in time, its state is unknown.
+    pub(super) fn impatient(&self) -> Queue {
+        impatient(&self.queue, GIT_TIMEOUT)
+    }
+
+    /// The batch with the states of its work.
+    pub(super) async fn tallied(&self, mut batch: Batch) -> Answer<Batch> {
+        self.impatient().tally_work(&mut batch).await?;
+        Ok(batch)
+    }
+
+    /// The first tasks of a batch that need their user, and how many do. Of plain commands, these are up to `limit` failures and
+    /// as many warnings.
+    pub(super) async fn needing_user(
+        &self,
+        batch: &Batch,
+        limit: u32,
+    ) -> Answer<(Vec<Task>, usize)> {
+        let pieces = self.impatient().tally_work(&mut batch.clone()).await?;
+        if !pieces.is_empty() {
+            let stuck = pieces.into_iter().filter(|(_, work)| work.state == WorkState::NeedsYou);
+            let stuck = Vec::from_iter(stuck.map(|(task, _)| task));
+            let first = &stuck[..stuck.len().min(limit as usize)];
+            return Ok((self.shown(first).await?, stuck.len()));
         }
-        let last = self.queue.last_merges(vec![task.id.clone()]).await?;
-        // The name of a task also means its repairs.
-        let stored = self.queue.stored_task(task).await;
-        let is_repair = stored.is_ok_and(|it| it.settings.options().given().contains_key(REPAIR));
-        // A merge or a repair that was handed on has not failed for good.
-        let successor = last.first().filter(|_| is_repair || task.is_merge()).cloned();
-        Ok(open(last).pop().or(successor))
+        let mut rows = open_failures(&self.queue, batch, limit).await?;
+        rows.extend(self.queue.batch_attention(batch).await?.into_iter().take(limit as usize));
+        let tasks =
+            self.queue.tasks_by_id(rows.into_iter().map(|row| row.task_id).collect()).await?;
+        Ok((self.shown(&tasks).await?, batch.counts.open_failures() + batch.counts.attention))
     }
 
     /// A task after a wait. Clients take `completed` for success, so it reports the status of an unfinished or failed merge.
@@ -89,26 +110,33 @@ impl Web {
         // The merge is looked up for the status that the response has, and the result must not be older than the merge.
         let detail = self.queue.detail(&run.id).await?;
         let mut whole = self.described(&detail).await?;
-        if let Some(merge) = self.deciding_merge(&detail.task).await? {
-            whole.task.reason = Some(in_words(&merge));
-            whole.task.exit_code = merge.exit_code.filter(|_| merge.has_ended());
-            whole.task.status = merge.status;
+        if let Some((step, outcome)) = deciding_step(&self.queue, &detail.task).await? {
+            whole.task.reason = Some(in_words(&step, outcome));
+            whole.task.exit_code = outcome.process_code;
+            whole.task.status = outcome.status.map_or(step.status, |status| status.to_string());
         }
         Ok(WholeTask { result: self.task_result(&detail.task).await?, ..whole })
     }
 
     /// As [`Web::awaited_task`]. The warnings name the first open merges.
     pub(super) async fn awaited_batch(&self, batch: &Batch) -> Answer<ShownBatch> {
-        let mut shown = ShownBatch::from(batch.clone());
+        let mut shown = ShownBatch::from(self.tallied(batch.clone()).await?);
         if !batch.has_ended() {
             return Ok(shown);
         }
-        let merges = open(self.queue.last_merges_of_batch(&batch.id).await?);
+        let mut merges = unmerged(&self.queue.last_merges_of_batch(&batch.id).await?);
+        merges.sort_on(Obstacle::has_ended);
         if let Some(first) = merges.first() {
             shown.status =
                 if first.has_ended() { Status::Failed } else { Status::Running }.as_str();
         }
-        shown.warnings = merges.iter().take(MAX_NAMED).map(in_words).collect();
+        let steps =
+            Vec::from_iter(merges.iter().filter_map(|it| Some((it.task.as_ref()?, it.outcome))));
+        let states = self.impatient().work_states(steps.iter().map(|(step, _)| *step)).await?;
+        let is_dropped =
+            |step: &Run| states.get(&step.id).is_some_and(|work| work.state == WorkState::Dropped);
+        let open = steps.iter().filter(|(step, _)| !is_dropped(step)).take(MAX_NAMED);
+        shown.warnings = open.map(|(step, outcome)| in_words(step, *outcome)).collect();
         Ok(shown)
     }
 
@@ -129,19 +157,9 @@ impl Web {
     }
 }
 
-/// The last merges, reverts and repairs that have not succeeded, the unfinished ones first.
-fn open(mut merges: Vec<Run>) -> Vec<Run> {
-    merges.retain(|last| !is_completed_merge(last));
-    // A task or a repair that no merge follows is unmerged.
-    for repair in merges.iter_mut().filter(|last| last.state() == Some(Status::Completed)) {
-        (repair.status, repair.exit_code) = (Status::Failed.to_string(), None);
-    }
-    merges.sort_on(Run::has_ended);
-    merges
-}
-
 /// Such as `merge failed (task 7f3a01c2): conflicts in a.py`.
-pub(super) fn in_words(merge: &Run) -> String {
+pub(super) fn in_words(merge: &Run, outcome: WaitOutcome) -> String {
+    let status = outcome.status.map_or(&*merge.status, |status| status.as_str());
     let why = outcome_of(merge).map(|why| format!(": {why}")).unwrap_or_default();
-    masked(&format!("merge {} (task {:.8}){why}", merge.status, merge.id))
+    masked(&format!("merge {status} (task {:.8}){why}", merge.id))
 }

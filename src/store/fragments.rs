@@ -37,11 +37,6 @@ pub(super) const LISTED: &str = "coalesce(execution_target, '') <> 'leasehold'";
 pub(crate) const NOT_DISCARDED: &str = "NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = schedule_runs.id AND discarded_at IS NOT NULL)";
 pub(crate) const NO_MERGE: &str = "NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = schedule_runs.id AND merge_limit IS NOT NULL)";
 
-/// The text of the index `leasehold_attention`.
-pub(super) const NEEDS_ATTENTION: Condition = Condition(
-    "status = 'completed' AND substr(status_reason_summary, 1, 17) = 'exit code 0, but '",
-);
-
 /// Appended to an id prefix, this sorts after every id with that prefix.
 pub(super) const LAST: &str = "zz";
 

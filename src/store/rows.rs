@@ -15,10 +15,13 @@ use super::schema::{
 use crate::domain::QueueTime;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::compat::stored_text;
+use crate::domain::diagnosis::Diagnosis;
 use crate::domain::event::EventId;
 use crate::domain::grounds::Grounds;
 use crate::domain::merge::{KIND, MergeRequest};
+use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
+use crate::domain::work::facts::{Facts, TurnOutcome};
 use crate::domain::workflow::BegunStep;
 use crate::domain::worktree::TARGET;
 
@@ -109,8 +112,7 @@ impl Run {
 
     /// Whether the task has ended without meeting its completion contract, also if it needs a reply.
     pub fn has_failed_check(&self) -> bool {
-        self.status_reason_code.as_deref()
-            == Some(crate::domain::reason::ReasonCode::CONTRACT_UNMET.as_str())
+        self.status_reason_code.as_deref() == Some(ReasonCode::CONTRACT_UNMET.as_str())
             || self.declared().is_some_and(|declared| !declared.is_contract_met)
     }
 
@@ -126,6 +128,38 @@ impl Run {
     pub(crate) fn grounds(&self) -> Grounds {
         let evidence = self.status_evidence_refs.as_ref().map(|refs| refs.0.as_str());
         stored_text::grounds(evidence, self.status_reason_summary.as_deref())
+    }
+
+    /// How it has ended. An unfinished task counts as completed so far.
+    pub(crate) fn turn_outcome(&self) -> TurnOutcome {
+        let has_code = |code: ReasonCode| self.status_reason_code.as_deref() == Some(code.as_str());
+        match self.state() {
+            None => TurnOutcome::Unknown,
+            Some(Status::Completed) => match self.grounds() {
+                grounds if !grounds.attention.is_empty() => TurnOutcome::Doubted,
+                grounds if grounds.changed_nothing => TurnOutcome::ChangedNothing,
+                _ => TurnOutcome::Completed,
+            },
+            Some(Status::Failed) if has_code(ReasonCode::AGENT_QUESTION) => TurnOutcome::Question,
+            Some(Status::Failed) if has_code(ReasonCode::AGENT_BLOCKED) => TurnOutcome::Blocked,
+            Some(Status::Failed) if self.has_failed_check() => TurnOutcome::CheckFailed,
+            Some(Status::Failed | Status::TimedOut) => TurnOutcome::Failed,
+            Some(Status::Skipped) => TurnOutcome::Expired,
+            Some(Status::Cancelled) if has_code(ReasonCode::AFTER_FAILED) => {
+                TurnOutcome::DependencyFailed
+            }
+            Some(Status::Cancelled) => TurnOutcome::Cancelled,
+            Some(
+                Status::Queued | Status::WaitingDependency | Status::Running | Status::RetryWait,
+            ) => TurnOutcome::Completed,
+        }
+    }
+
+    /// The facts about its work that this row has.
+    pub(crate) fn facts(&self) -> Facts {
+        let has_red_base = self.state() == Some(Status::Failed)
+            && matches!(self.grounds().diagnosis, Some(Diagnosis::RedBase(_)));
+        Facts { turn: self.turn_outcome(), has_red_base, ..Facts::default() }
     }
 
     pub(crate) fn declared(&self) -> Option<Declared> {

@@ -1,6 +1,6 @@
 //! Merges and discards: in words, and as the JSON that all interfaces share.
 
-use leasehold::client::{LeftOut, MergeReport, ResultState, TaskResult};
+use leasehold::client::{LeftOut, MergeReport, TaskResult};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::secret::masked;
 use leasehold::domain::settings::TaskSettings;
@@ -143,16 +143,4 @@ pub(crate) fn standing(result: &TaskResult) -> String {
 /// The same for `why`.
 pub(crate) fn finding(result: &TaskResult) -> Finding {
     Finding { check: "result", blocks: false, what: standing(result), short: Short::default() }
-}
-
-/// The command that brings a result into the user's branch, if that is the next step.
-pub(crate) fn merge_command(branch: &str, result: Option<&TaskResult>) -> Option<String> {
-    let branch = match result.map(|result| (&result.state, &result.merged_branch)) {
-        Some((ResultState::Merged, merged)) => merged,
-        None | Some((ResultState::Open | ResultState::Conflicting | ResultState::Unknown, _)) => {
-            branch
-        }
-        Some(_) => return None,
-    };
-    Some(format!("git merge {}", quoted(branch)))
 }

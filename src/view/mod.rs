@@ -9,6 +9,7 @@ pub(crate) mod reasons;
 pub(crate) mod results;
 pub(crate) mod tasks;
 pub(crate) mod times;
+pub(crate) mod work;
 pub(crate) mod worktrees;
 
 pub(crate) use leasehold::domain::harmless;

@@ -2,7 +2,9 @@
 
 use std::collections::HashMap;
 
-use leasehold::client::{LinkedTask, MOST_COUNTED, Overview, TaskGroup, TaskSummary};
+use leasehold::client::{
+    LinkedTask, MOST_COUNTED, Overview, TaskGroup, TaskSummary, WorkReason, WorkSummary,
+};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::json::Value;
 use leasehold::domain::notation::size_in_words;
@@ -19,15 +21,21 @@ use leasehold::{Error, Queue};
 pub(crate) const INTERRUPTED: &str = "interrupted";
 pub(crate) const AFTER_INTERRUPTION: &str = "its processes are gone; waiting for a worker";
 
-/// The summaries of the tasks of a list.
-pub(crate) struct Labels(HashMap<String, TaskSummary>);
+/// The summaries of the tasks of a list, and the states of their work.
+pub(crate) struct Labels(HashMap<String, TaskSummary>, HashMap<String, WorkSummary>);
 
 impl Labels {
     pub(crate) async fn of<'a>(
         queue: &Queue,
         tasks: impl IntoIterator<Item = &'a Run>,
     ) -> Result<Labels, Error> {
-        Ok(Labels(queue.summaries(tasks).await?))
+        let tasks = Vec::from_iter(tasks);
+        let states = queue.work_states(tasks.iter().copied()).await?;
+        Ok(Labels(queue.summaries(tasks).await?, states))
+    }
+
+    pub(crate) fn work(&self, task: &Run) -> WorkSummary {
+        self.1.get(&task.id).cloned().unwrap_or_default()
     }
 
     pub(crate) fn summary(&self, task: &Run) -> TaskSummary {
@@ -63,12 +71,6 @@ pub(crate) fn purpose_of(task: &Run, summary: &TaskSummary) -> String {
         .title
         .as_ref()
         .map_or_else(|| command_of(task), |title| format!("{}{turn} {title}", task.action_kind))
-}
-
-/// The status for people: an agent that asks or is blocked has not failed.
-pub(crate) fn status_of(task: &Run) -> &str {
-    let outcome = task.agent_outcome().filter(|_| task.needs_reply());
-    outcome.map_or(&task.status, |outcome| outcome.as_str())
 }
 
 /// How long the latest attempt has run, in seconds.
@@ -109,7 +111,11 @@ pub(crate) fn omitted_waiting(seen: &Overview) -> Option<String> {
 pub(crate) fn omitted_ended(seen: &Overview, labels: &Labels) -> [(TaskGroup, Option<String>); 2] {
     let since = SystemClock.now() - TaskGroup::WINDOW;
     let recent = || seen.ended.iter().filter(|task| task.updated_at >= Some(since));
-    let failed = recent().filter(|task| has_failed(task) && !labels.summary(task).is_retried);
+    let failed = recent().filter(|task| {
+        has_failed(task)
+            && !labels.summary(task).is_retried
+            && labels.work(task).reason != WorkReason::Discarded
+    });
     [
         (TaskGroup::Ended, omitted(seen.ended_count, recent().count())),
         (TaskGroup::Failed, omitted(seen.failed_count, failed.count())),

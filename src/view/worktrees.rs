@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use leasehold::client::{Changes, TaskDetail, TaskResult};
+use leasehold::client::{Changes, TaskDetail};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::notation::size_in_words;
 use leasehold::domain::secret::masked;
@@ -12,8 +12,6 @@ use leasehold::store::Run;
 use leasehold::{Error, Queue};
 use schemars::JsonSchema;
 use serde::Serialize;
-
-use super::merges::merge_command;
 
 pub(crate) const NO_CHANGES: &str = "no changes";
 const NOT_IMPORTED: &str = "not imported";
@@ -143,11 +141,6 @@ impl TaskWorktree {
     pub(crate) fn import_command(&self, detail: &TaskDetail) -> Option<String> {
         let is_due = self.awaits_import && detail.task.has_ended();
         is_due.then(|| format!("leasehold wait {}", detail.summary.short_id))
-    }
-
-    /// The command that merges the branch, once there is something on it.
-    pub(crate) fn merge_command(&self, result: Option<&TaskResult>) -> Option<String> {
-        merge_command(self.branch.as_ref().filter(|_| self.is_committed)?, result)
     }
 }
 

@@ -45,13 +45,17 @@ impl Tree {
             let _repository = self.lock_repository();
             self.publish(&commit)?;
             let (git, record) = (self.repository_git(), &self.record);
-            self.record.diff_base = match record.sent_from {
+            let found = match record.sent_from {
                 None => record.find_diff_base(&git, &before, &record.head),
                 // Only the tree sees its base branch, and the submitter gets no commit outside the history of the work.
                 Some(_) => record
                     .find_diff_base(&self.git().unwrap_or(git.clone()), &before, &record.head)
-                    .filter(|start| git.is_ancestor(start, &record.head).unwrap_or(false)),
+                    .map(|start| {
+                        start.filter(|it| git.is_ancestor(it, &record.head).unwrap_or(false))
+                    }),
             };
+            // The work is on its branch by now. Without this, its diff only shows the base's commits too.
+            self.record.diff_base = found.unwrap_or_default();
         }
         if let Some(stash) = self.record.stash.take() {
             let warnings = self

@@ -121,7 +121,13 @@ impl Tree {
         let mut warnings = review(git, &self.record, files, check)?;
         let is_recheck = is_recheck || self.record.merging.is_some();
         let has_work = is_recheck && self.record.head != self.record.base;
-        if !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files) {
+        let is_unchanged =
+            !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files);
+        let is_reply = self.record.task_id != self.record.tree_id && self.record.merging.is_none();
+        self.record.is_unchanged_reply = is_unchanged && is_reply;
+        if self.record.is_unchanged_reply {
+            self.save()?;
+        } else if is_unchanged {
             warnings.insert(0, "the agent made no changes".into());
         }
         let drift =

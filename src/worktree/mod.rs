@@ -53,7 +53,10 @@ pub(crate) use git::is_repository_variable;
 pub use include::included_files;
 pub(crate) use inspect::Inspection;
 pub use merge::REBASED;
-pub(crate) use merge::{Foundation, Logged, Omitted, Replayed, Repository, Standing, live_diff};
+pub(crate) use merge::{
+    BranchFacts, BranchSummary, Foundation, Logged, Misfit, Omitted, Replayed, Repository, Search,
+    Seat, Target, live_diff,
+};
 pub(crate) use open::{Request, Session, Start};
 pub use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin, project_files};

@@ -10,6 +10,7 @@ use super::{Result, WorktreeError};
 use crate::domain::merge::{Candidate, Work};
 use crate::domain::remote::Source;
 use crate::domain::run::Attempt;
+use crate::domain::work::facts::Role;
 use crate::domain::worktree::{Origin, Worktree};
 use crate::process::disk::{self, found};
 
@@ -38,7 +39,7 @@ pub(crate) struct Request {
 }
 
 /// The work that a reply continues.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Session {
     pub work: Work,
     pub base_branch: String,
@@ -99,13 +100,17 @@ impl Trees {
         (record.problem, record.kept, record.base_branch) = (None, None, request.base_branch);
         (record.candidate, record.merging, record.diagnosis) = (candidate, None, None);
         record.warnings.clear();
+        record.is_unchanged_reply = false;
         if let Some(Session { work, base_branch, is_discarded: false, is_repair, .. }) = &session
-            && work.task_id != tree.record.task_id
+            && *work.task_id != tree.record.task_id
             && (is_detached || !tree.is_ready())
         {
             match continuation {
                 Some(continuation) => tree.continue_from(work, continuation)?,
-                None => tree.restart_if_taken(base_branch, work, *is_repair)?,
+                None => {
+                    let role = if *is_repair { Role::Repair } else { Role::Reply };
+                    tree.restart_if_taken(base_branch, work, role)?;
+                }
             }
         }
         let has_uncommitted = tree.is_ready() && !is_detached;

@@ -72,7 +72,7 @@ pub(super) fn review(
     files: &str,
     check: Option<&str>,
 ) -> Result<Vec<String>> {
-    let start = record.diff_start(git);
+    let start = record.diff_start(git)?;
     let diff =
         ["diff-tree", "-r", "--find-renames", "--no-ext-diff", "--no-textconv", &start, files];
     let changed = file_changes(&String::from_utf8_lossy(

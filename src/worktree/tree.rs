@@ -92,6 +92,8 @@ pub(crate) struct Record {
     /// The task and the attempt that opened the tree last.
     pub task_id: String,
     pub attempt: i32,
+    /// Whether that task is a reply that has changed no file.
+    pub is_unchanged_reply: bool,
     pub(super) host_id: String,
     pub(super) host: String,
     pub(super) stage: Stage,

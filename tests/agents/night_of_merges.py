@@ -145,7 +145,7 @@ class MorningTest(RepositoryTest):
         self.assertEqual(checkout(), before)
         self.assertEqual(list(self.root.glob("**/worktrees/*")), [])
         [message] = receiver.received.values()
-        for part in ["8 merged, 2 need attention", f"git merge {MERGED}", "Which format?", "still conflicts"]:
+        for part in ["8 ready, 2 need you", f"git merge {MERGED}", "Which format?", "still conflicts"]:
             self.assertIn(part, message)
         self.assertEqual(len(json.loads(run("notifications", "--json"))), 1)
         run("verify")

@@ -105,7 +105,7 @@ fn a_batch_with_failures_is_waited_for_shown_reported_and_retried() {
         assert_has(
             &report,
             &[
-                "4 done, 2 need attention",
+                "4 done, 2 need you",
                 "✗ sweep  2 completed, 2 failed",
                 "sweep.4 failed: exit code 9",
                 "✓ good   2 completed\n",

@@ -276,7 +276,7 @@ fn every_verb_says_what_a_task_has_left() {
     assert_eq!(project.json("leasehold list first --json")[0]["branch"], "leasehold/first");
     assert_eq!(
         project.run("leasehold wait first").err,
-        "leasehold: committed to leasehold/first (1 file, +1 −0)\n"
+        "leasehold: committed to leasehold/first (1 file, +1 −0)\nleasehold: first is ready\n"
     );
     let waited = project.run("leasehold wait idle kept broken").err;
     assert_has(

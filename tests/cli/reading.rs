@@ -132,6 +132,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             "cpu_seconds",
             "peak_memory_kib",
             "out_of_memory",
+            "work",
         ];
         let mut expected = cli.columns_of("schedule_runs");
         expected.extend(only_shown.into_iter().chain(cost).chain(summary).map(String::from));
@@ -150,6 +151,7 @@ fn json_has_the_columns_of_the_table_and_their_types() {
             !unlisted.contains(&name.as_str()) && !only_shown.contains(&name.as_str())
         });
         columns.insert("why".into(), Value::Null);
+        columns["work"].as_object_mut().unwrap().remove("message");
         let list = cli.json(&["list", "--json"]);
         assert_eq!(list[0], listed);
         assert_eq!(keys(&list[0]), keys(&listed));

@@ -49,6 +49,8 @@ fn a_retry_makes_a_new_task_and_leaves_the_ended_one_unchanged() {
         let words = ["retry", &id, "--allow-command", "sh", "--priority", "5"];
         let new = cli.run(&words).done().trim().to_owned();
         (before["retried"], before["retries"]) = (true.into(), vec![new.as_str()].into());
+        (before["work"]["reason"], before["work"]["message"]) =
+            ("retried".into(), "retried".into());
         assert_eq!(shown(&cli, &id), before);
 
         let made = shown(&cli, &new);

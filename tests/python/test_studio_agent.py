@@ -108,7 +108,7 @@ class RealAgentTest(StudioBench):
         self.assertRegex(
             self.invocation(run)["status_reason_summary"], "Needs attention.*denied: Bash, Write"
         )
-        self.assertRegex(self.cli("report"), "(?s)NEEDS ATTENTION.*denied: Bash, Write")
+        self.assertRegex(self.cli("report"), "(?s)NEEDS YOU.*denied: Bash, Write")
 
 
 if __name__ == "__main__":

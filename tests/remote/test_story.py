@@ -115,7 +115,7 @@ class StoryTest(PairTest):
         self.link.cut_after(300_000, DOWN, returns=True)
         report = leasehold("report").stdout
         self.assertEqual(self.link.faults, faults + 1)
-        for part in "2 merged, 1 needs attention", "Keep the old name?", f"git merge {MERGED}", "41%":
+        for part in "2 ready, 1 needs you", "Keep the old name?", f"git merge {MERGED}", "41%":
             self.assertIn(part, report)
         self.assertEqual(git("diff", "--name-only", "main", MERGED).split(), ["sample.bin", SIGNER])
         self.assertIn("+# A remark.", leasehold("diff", "todo.1").stdout)

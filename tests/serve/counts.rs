@@ -97,7 +97,7 @@ fn each_count_is_the_length_of_its_list() {
         // Whether the old failures count depends on the time of day.
         let link = now.split("class=\"bad\" href=\"/report\">").nth(1).unwrap();
         let attention = link.split('<').next().unwrap();
-        assert!(["10 need attention", "13 need attention"].contains(&attention), "{attention}");
+        assert!(["10 need you", "13 need you"].contains(&attention), "{attention}");
         let report = page(&server, "/report");
         let counts = format!("{attention}, 1 running, 2 interrupted, 103 waiting");
         assert!(report.contains(&counts), "{report}");

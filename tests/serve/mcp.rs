@@ -253,7 +253,7 @@ fn an_agent_runs_a_batch_and_gets_summaries() {
                 "{ended}"
             );
             assert!(lines[1].contains("sweep.2 failed") && lines[1].ends_with("| n=2"), "{ended}");
-            assert!(lines.len() == 7 && lines[6].starts_with("[and 2 more failures"), "{ended}");
+            assert!(lines.len() == 7 && lines[6].starts_with("[and 2 more"), "{ended}");
             let (status, _) = told(&client, "status", sweep()).await;
             assert_eq!(status, ended);
             let (listed, _) =

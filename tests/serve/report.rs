@@ -92,10 +92,10 @@ fn each_outcome_has_its_section_and_its_reason() {
         let text = printed(bench, &["report"]);
         assert_has(
             &text,
-            &["2 done, 4 need attention, 1 cancelled\n\nNEEDS ATTENTION\n", "│ first", "✓ flaky"],
+            &["2 done, 4 need you, 1 cancelled\n\nNEEDS YOU\n", "│ first", "✓ flaky"],
         );
         assert!(!text.contains('\u{1b}'), "a pipe gets no colours");
-        assert_has(&printed(bench, &["report", "--markdown"]), &["## Needs attention", r"\<b\>"]);
+        assert_has(&printed(bench, &["report", "--markdown"]), &["## Needs you", r"\<b\>"]);
         assert_has(&printed(bench, &["report", "--since", "0s"]), &["no tasks ended"]);
 
         let server = Server::start(bench, &["--no-worker"]);
@@ -125,7 +125,7 @@ fn agents_have_answers_and_costs_and_a_reply_settles_a_warning() {
         let denied = named(&first["attention"], "fix");
         assert_eq!(denied["reason"], r#"denied: Write, Bash `python3 -c "open(\"b.txt\",\"w\")"`"#);
         assert_eq!(denied["denied_tools"], json!(["Write", "Bash"]));
-        assert_has(first["headline"].as_str().unwrap(), &["0 done, 1 needs attention · $0.018"]);
+        assert_has(first["headline"].as_str().unwrap(), &[": 1 needs you · $0.018"]);
 
         printed(bench, &["reply", "fix", "--allow-command", "claude", "Do without"]);
         work(bench);
@@ -193,7 +193,7 @@ fn branches_and_kept_worktrees_are_named() {
         assert!(kept["bytes"].as_u64() > Some(40_000), "{report}");
         let path = kept["path"].as_str().unwrap();
         let parts = [
-            "3 done, 1 needs attention",
+            "1 ready, 2 done, 1 needs you",
             "leasehold/edit  +3 −0",
             "no changes",
             path,
@@ -227,7 +227,7 @@ fn a_large_batch_is_counted_exactly_and_hides_no_agent() {
             ));
         }
         let text = printed(bench, &["report"]);
-        let headline = "10101 done, 71 need attention, 10100 waiting";
+        let headline = "10101 done, 71 need you, 10100 waiting";
         let blocked = "cannot start: no worker is running";
         assert_has(&text, &[headline, blocked, "✓ fix", "and 20 more tasks", "and 10051 more"]);
         assert!(text.lines().count() < 250, "{text}");
@@ -279,7 +279,7 @@ fn tasks_that_the_running_worker_cannot_start_need_attention() {
         bench.submit_script(&["--name", "render", "--needs", "blender"], "true");
         bench.submit_script(&["--name", "later", "--after", "1h"], "true");
         let report = report(bench);
-        assert_has(report["headline"].as_str().unwrap(), &["1 needs attention, 2 waiting"]);
+        assert_has(report["headline"].as_str().unwrap(), &["1 needs you, 2 waiting"]);
         assert_has(report["blocked"][0]["reason"].as_str().unwrap(), &["blender"]);
     });
 }

@@ -33,4 +33,5 @@ mod sequences;
 mod steps;
 mod terminal;
 mod uploads;
+mod warned;
 mod whys;

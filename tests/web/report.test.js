@@ -26,7 +26,7 @@ test('the report fits 390 pixels, and leads to a failed task', async () => {
   const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
   await page.goto(server.link);
   await page.getByRole('link', { name: 'Report', exact: true }).click();
-  await page.getByRole('heading', { name: '1 done, 1 needs attention' }).waitFor();
+  await page.getByRole('heading', { name: '1 done, 1 needs you' }).waitFor();
   assert.match(await page.locator('.entry pre').innerText(), /^<img src=x>/);
   const overflowing = await page.evaluate(() =>
     [document.documentElement, ...document.querySelectorAll('main .card')].filter(part => part.scrollWidth > part.clientWidth).length);

@@ -120,8 +120,8 @@ fn a_batch_shows_each_output_and_its_tasks_that_need_attention() {
         assert_says(bench, "lh log s --status failed", 1, "no task has this status");
         done(bench, "lh resume s.4");
         drain(bench);
-        assert_says(bench, "lh wait s", 0, "4 completed (1 needs attention)");
-        assert!(done(bench, "lh show s").contains("attention:\n  s.2 completed"));
+        assert_says(bench, "lh wait s", 0, "4 completed (1 needs you)");
+        assert!(done(bench, "lh show s").contains("warnings:\n  s.2 completed"));
         assert_eq!(done(bench, "lh list s --group attention --csv | cut -d, -f1"), "n\n2\n");
     });
 }

@@ -17,7 +17,7 @@ impl Repo<'_> {
         self.run(&[&["agent", "claude", "-n", name, "--backoff", "1ms", script], options].concat());
     }
 
-    fn reported(&self) -> String {
+    pub(super) fn reported(&self) -> String {
         self.run(&["report"]).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 }
@@ -162,7 +162,7 @@ fn a_red_base_buys_one_more_attempt_and_no_repair() {
         repo.work();
         assert_eq!((repo.agent_runs(), repo.count("bases")), (4, 1));
         assert_has(repo.sh("cat ~/prompt"), "it also fails on main (");
-        assert_eq!(repo.reported().matches("also fails on main").count(), 1);
+        assert_eq!(repo.reported().matches("also fails on main").count(), 2);
         repo.run(&["merge", "one", "--env", "CI=1"]);
         repo.work();
         assert_has(repo.problem("one"), "also fails on main");
@@ -246,8 +246,7 @@ fn a_batch_on_a_red_base_is_rescued_by_merges_and_a_retry_skips_those_rows() {
         repo.queue_agent("t", &options, "touch {n}");
         repo.work();
         let advice = repo.says(1, &["wait", "t"]);
-        assert_has(&advice, "`leasehold merge t.1 t.2 t.3` checks that work again");
-        assert_has(&advice, "`leasehold retry t --update-base`");
+        assert_has(&advice, "`leasehold merge t.1 t.2 t.3` checks the work again");
         repo.sh(&format!("touch fixed; git add .; {COMMIT} -m mend"));
         repo.run(&["merge", "t.1"]);
         repo.work();
@@ -256,10 +255,7 @@ fn a_batch_on_a_red_base_is_rescued_by_merges_and_a_retry_skips_those_rows() {
         repo.work();
         assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A 1 A 2", 4));
         let shown = repo.run(&["show", "t"]);
-        assert!(
-            shown.contains("t.1 failed, but was merged") && !shown.contains("retry"),
-            "{shown}"
-        );
+        assert!(shown.contains("t.1  ready") && !shown.contains("retry"), "{shown}");
         assert_has(repo.says(0, &["retry", "t.1"]), "the merged branch has t.1");
         repo.sh(&format!("git merge -q {MERGED}"));
         assert_has(repo.says(0, &["retry", "t.2"]), "already has the work of t.2");
@@ -393,6 +389,6 @@ fn a_setup_without_a_network_is_no_failure_and_a_failed_reply_is_not_ready() {
         assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A x", 1));
         repo.run(&["reply", "t", "touch y", "--setup", "false"]);
         repo.work();
-        assert_has(repo.reported(), "NEEDS ATTENTION ✗ t");
+        assert_has(repo.reported(), "NEEDS YOU ✗ t");
     });
 }

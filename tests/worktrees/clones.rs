@@ -56,7 +56,7 @@ fn unpushed_work_goes_out_and_the_branch_comes_back() {
         assert_has(repo.says(0, &add), "ignored files stay here, so the task lacks .env");
         repo.bench.until_all("completed");
         assert_eq!(repo.state("fix"), "not_imported");
-        assert_has(repo.run(&["report"]), "`leasehold wait fix`");
+        assert_has(repo.run(&["report"]), "$ leasehold wait fix");
         assert_has(repo.says(0, &["clean"]), "its branch is not imported");
         let task = Server::start(repo.bench, &[]).get("/tasks/fix");
         assert_has(task["warnings"][0].as_str().unwrap(), "run `leasehold wait");
@@ -232,7 +232,7 @@ fn an_import_checks_objects_and_counts_only_for_the_submitter() {
         assert_has(repo.says(1, &["wait", "bad"]), "cannot import the branch");
 
         repo.add("good", &[], "touch new");
-        repo.until_printed(&["show", "good"], "status: completed");
+        repo.until_printed(&["show", "good"], "state: ready");
         repo.sh("git clone -q -b main ~/git/shop.git ~/bobs; mv ~/repo ~/away");
         let mut bob = repo.program(&["wait", "good"]);
         bob.current_dir(repo.bench.file("bobs")).env("LEASEHOLD_SUBMITTER", "bob");
@@ -338,7 +338,7 @@ fn a_reply_resolves_a_conflict_with_unpushed_commits() {
         repo.run(&[&["agent", "claude", "-n", "fix", "echo agent >a"], &allow[..]].concat());
         repo.sh("echo mine >a; touch other; git add .; git commit -qm mine");
         let report = repo.run(&["report"]);
-        assert_has(&report, "leasehold reply fix 'Merge main, and resolve the conflicts'");
+        assert_has(&report, "leasehold reply fix 'Merge main, and resolve any conflicts'");
         assert_has(&report, "git merge leasehold/fix");
         assert!(!report.contains("leasehold merge"), "{report}");
 
@@ -446,7 +446,7 @@ fn advice_after_a_red_base_suits_a_clone() {
         repo.says(1, &[&agent[..], &check, &["touch new"]].concat());
         assert_eq!(repo.sh("sort -u ~/seen"), repo.sh("git rev-parse main"), "also on the base");
         let report = repo.run(&["report"]);
-        assert_has(&report, "`leasehold reply NAME");
+        assert_has(&report, " 'Merge main, and resolve any conflicts'");
         assert!(!report.contains("leasehold merge"), "{report}");
     });
 }

@@ -13,12 +13,8 @@ fn a_question_fails_once_halts_nothing_and_its_reply_brings_back_the_dependents(
         let batch = ["--each", "n=1,2", "--halt-after", "1", "--max-parallel", "1"];
         repo.run(&["add", "-n", "older", "false"]);
         repo.run(
-            &[
-                &["agent", "claude", "-n", "t", "--check", "echo >>~/checks; test -e two", &prompt]
-                    [..],
-                &batch,
-            ]
-            .concat(),
+            &[&["agent", "claude", "-n", "t", "--check", "test -e two", &prompt][..], &batch]
+                .concat(),
         );
         repo.add("child", &["--base-task", "t.1"], "cp one copy");
         repo.run(&["add", "-n", "last", "--after-task", "t", "true"]);
@@ -31,10 +27,10 @@ fn a_question_fails_once_halts_nothing_and_its_reply_brings_back_the_dependents(
             fields.map(|name| repo.show("t.1")[name].clone()),
             ["question", "run.failed.agent_question", "asks: Which one?"]
         );
-        assert_eq!(repo.bench.lines("checks").len(), 2);
+        assert_eq!(repo.agent_runs(), 2);
         let report = repo.run(&["report"]);
-        assert_has(&report, "NEEDS ATTENTION\n? t.1 ");
-        assert_has(&report, "check failed)");
+        assert_has(&report, "NEEDS YOU\n? t.1 ");
+        assert_has(repo.reported(), "its check fails, and it also fails on main");
         let (_title, rest) = report.split_once("asks").unwrap();
         assert_eq!(rest.split("leasehold reply").next().unwrap().matches("word").count(), 2000);
 

@@ -146,6 +146,6 @@ fn a_branch_that_a_reply_has_broken_loses_its_check_mark() {
         repo.agent("t", &["--check", "test ! -e bad", "--max-failures", "1"], "touch good");
         repo.run(&["reply", "t", "touch bad"]);
         repo.work();
-        assert_has(repo.run(&["report"]), "0 done, 1 needs attention");
+        assert_has(repo.run(&["report"]), ": 1 needs you");
     });
 }

@@ -61,7 +61,7 @@ fn each_merge_runs_the_distinct_checks_of_all_that_the_branch_holds() {
         repo.work();
         assert_eq!(repo.changes(MERGED), "A none A sub/z A x A y");
         assert_has(exits(1, &mut repo.program(&["wait", "breaks"])).1, "fails together with");
-        assert_has(repo.run(&["report"]), "4 merged, 1 needs attention");
+        assert_has(repo.run(&["report"]), "4 ready, 1 needs you");
         repo.assert_tidy();
     });
 }
@@ -92,7 +92,7 @@ fn tasks_that_change_one_line_are_each_repaired_once() {
         assert_eq!(repo.sh(&format!("git show {MERGED}:a | sort | xargs")), "1 2 3 4 a");
         assert_eq!(repo.agent_runs(), 4 + 3);
         assert_eq!(repo.sh(&format!("git rev-list --count --merges {MERGED}")), "1");
-        assert_has(repo.run(&["report"]), ": 4 merged ·");
+        assert_has(repo.run(&["report"]), ": 4 ready ·");
         repo.run(&["discard", "t", "--wait", "--env", "KEY=secret"]);
         assert_eq!(repo.changes(MERGED), "");
         repo.run(&["verify"]);
@@ -106,7 +106,10 @@ fn a_merge_after_failed_repairs_warns_that_the_agent_may_run_again() {
         repo.add("first", &["--merge"], "echo 1 >a");
         repo.merging_agent("t", &["--each", "n=2"], "echo {n} >a");
         repo.work_in_order();
-        assert_has(repo.run(&["show", "t"]), "t.1: not merged: still conflicts with first");
+        assert_has(
+            repo.run(&["show", "t"]),
+            "t.1  needs you: not merged: still conflicts with first",
+        );
         assert_has(repo.run(&["report"]), "$ leasehold reply t.1 TEXT");
         assert_has(
             repo.says(0, &["merge", "t.1"]),
@@ -122,9 +125,8 @@ fn a_batch_says_that_its_unmerged_result_was_discarded() {
         repo.work_in_order();
         assert!(!repo.run(&["show", "t"]).contains("discarded"));
         repo.run(&["discard", "t.2"]);
-        let line = "conflicts with t.1 in a; its result was discarded";
-        assert_has(repo.run(&["show", "t"]), line);
-        assert_has(exits(1, &mut repo.program(&["wait", "t"])).1, line);
+        assert_has(repo.run(&["show", "t"]), "t.2  dropped: discarded");
+        assert_has(exits(1, &mut repo.program(&["wait", "t"])).1, "1 ready, 1 dropped");
     });
 }
 
@@ -178,8 +180,11 @@ fn what_needs_attention_is_merged_only_by_name() {
         repo.merging_agent("deletes", &[], "rm test_a.py; echo 2 >a");
         repo.add("child", &["--merge", "--base-task", "deletes"], "touch child");
         repo.work_in_order();
-        assert_has(repo.problem("child"), "builds on deletes, which needs attention");
-        assert_has(exits(1, &mut repo.program(&["wait", "deletes"])).1, "deletes: not merged");
+        assert_has(repo.problem("child"), "builds on deletes, which has a warning");
+        assert_has(
+            exits(1, &mut repo.program(&["wait", "deletes"])).1,
+            "deletes needs you: not merged",
+        );
         let report = repo.program(&["report"]).output().unwrap();
         assert_has(String::from_utf8_lossy(&report.stdout), "leasehold diff deletes");
         let output = repo.program(&["merge", "del*"]).output().unwrap();
@@ -196,7 +201,7 @@ fn what_needs_attention_is_merged_only_by_name() {
         repo.work();
         assert_eq!(
             repo.problem("drops"),
-            "not merged: its repair needs attention: it kept only one side of the conflict in a"
+            "not merged: its repair is in doubt: it kept only one side of the conflict in a"
         );
         exits(1, &mut repo.program(&["wait", "drops"]));
     });

@@ -69,7 +69,7 @@ fn a_conflict_names_the_id_of_a_task_with_the_same_name() {
         repo.complete("todo", &["--merge"], "echo 2 >a");
         let problem = format!("not merged: conflicts with todo ({first:.8}) in a");
         assert_eq!(repo.problem("todo"), problem);
-        assert_has(repo.run(&["report"]), "Resolve the conflict on leasehold/todo-2 before");
+        assert_has(repo.run(&["report"]), "once you have resolved the conflict on its branch");
     });
 }
 
@@ -101,7 +101,7 @@ fn a_change_names_the_older_open_work_that_it_passes_over() {
     in_repo(|repo| {
         repo.agent("t", &[], ASK);
         let monday = repo.show("t")["id"].as_str().unwrap()[..8].to_owned();
-        assert_has(repo.run(&["list"]), " question ");
+        assert_has(repo.run(&["list"]), " needs you ");
         repo.run(&["agent", "claude", "-n", "t", "touch t"]);
         assert_has(repo.run(&["report"]), &format!("leasehold reply {}", &monday[..4]));
         for words in
@@ -144,7 +144,7 @@ fn open_work_keeps_its_turns_its_title_and_its_cost_through_a_prune() {
             "SELECT CAST(payload AS TEXT) AS value FROM dispatch_outbox ORDER BY created_at",
         );
         assert_has(&sent[0], "Cost so far");
-        assert_has(&sent[1], "t (touch first) completed");
+        assert_has(&sent[1], "t (touch first) is ready");
         assert_has(repo.run(&["prune", "t"]), "2 tasks");
     });
 }
@@ -155,7 +155,7 @@ fn a_question_is_neither_retried_with_its_batch_nor_pruned_from_under_its_reply(
         repo.run(&["agent", "claude", "-n", "t", "--each", "n=1", &format!("{ASK} # {{n}}")]);
         repo.work();
         let title = repo.show("t.1")["title"].clone();
-        assert_has(repo.run(&["why", "t.1"]), "has asked for a reply");
+        assert_has(repo.run(&["why", "t.1"]), "`leasehold reply t.1 TEXT` answers its agent");
         assert_has(repo.says(0, &["retry", "t"]), "t.1: waiting for a reply");
         repo.run(&["reply", "t.1", "touch t"]);
         repo.work();

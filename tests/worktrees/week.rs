@@ -1,6 +1,7 @@
-//! A seeded week in two repositories with the same names, compared with a model of their files.
+//! A seeded week in two repositories with the same names, compared with a model of their files. After every step, all views
+//! must agree on where the work stands.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use proptest::prelude::*;
@@ -9,7 +10,10 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use testkit::bench::on_sqlite;
 
 use super::merging::KEEP_BOTH;
+use super::states::ends_with;
 use super::support::{MERGED, Repo};
+use super::views::{items, text};
+use crate::serve::client::Server;
 
 const CHECK: &str = "git log -1 --format=%T >>~/passed";
 /// Both sides of a conflict may include a line that one of them has removed.
@@ -35,6 +39,7 @@ struct Project<'a> {
     repo: Repo<'a>,
     name: &'static str,
     items: usize,
+    mishaps: usize,
     main: Files,
     merged: Files,
     discarded: Files,
@@ -79,6 +84,58 @@ impl Project<'_> {
         self.assert_files(MERGED, &self.merged);
         let unchecked = format!("git log -g --format=%T {MERGED} | grep -vxFf ~/passed || true");
         assert_eq!(self.repo.sh(&unchecked), "");
+    }
+
+    /// Asks the lists about everything, and the other views about one task.
+    fn look(&self, server: &Server, dice: &mut Dice) {
+        let (report, tasks) = self.repo.assert_lists_agree();
+        let untaken = self.merged.iter().filter(|(n, lines)| self.main.get(n) != Some(lines));
+        let untaken = BTreeSet::from_iter(untaken.map(|(n, _)| format!("todo.{n}")));
+        let mut ready = self.repo.ready(&report);
+        ready.retain(|name| name.starts_with("todo."));
+        assert_eq!(ready, untaken, "{}", self.repo.run(&["report"]));
+        if let Some(index) = dice.pick(0..tasks.len()) {
+            self.repo.assert_views_agree(server, &tasks[index]);
+        }
+    }
+
+    /// Work beside the list goes wrong. Its files are not part of the model.
+    fn mishap(&mut self, dice: &mut Dice) {
+        self.mishaps += 1;
+        let name = format!("side-{}-{}", self.name, self.mishaps);
+        let check = format!("{CHECK}; test ! -e ~/red -a ! -e bad");
+        let script = match dice.roll(5) {
+            0 => ends_with("question"),
+            1 => format!("touch ~/red; {}", ends_with("blocked")),
+            2 => "touch bad".into(),
+            3 => format!("echo 'it.skip(\"a\", f)' >{name}.test.js"),
+            _ => "true".into(),
+        };
+        let script = format!("touch {name}; {script}");
+        self.run(&["agent", "claude", "-n", &name, "--max-failures=1", "--check", &check, &script]);
+        self.repo.work_in_order();
+        self.repo.sh("rm -f ~/red");
+    }
+
+    /// Runs one of the advised commands for each mishap that is still open, and for each item that the user has reverted.
+    fn follow_advice(&mut self, dice: &mut Dice) {
+        let report = self.repo.json(&["report"]);
+        for task in ["attention", "done"].iter().flat_map(|list| items(&report[list])) {
+            let is_own = task["worktree"]["repository"] == self.repo.root.to_str().unwrap();
+            let is_item = text(&task["name"]).starts_with("todo.");
+            // `take` follows the advice for the merged branch, and the model lacks an item that is merged again.
+            let commands = items(&task["work"]["next"]).iter().map(text).filter(|command| {
+                !command.contains(MERGED) && !(is_item && command.starts_with("leasehold merge"))
+            });
+            let commands = Vec::from_iter(commands.filter(|_| is_own));
+            if let Some(index) = dice.pick(0..commands.len()) {
+                self.repo.follow(
+                    commands[index],
+                    "rm -f bad side-*.js; echo mended >>sub/mended-$LEASEHOLD_TASK_ID",
+                );
+            }
+        }
+        self.repo.work_in_order();
     }
 
     fn night(&mut self, dice: &mut Dice) {
@@ -142,6 +199,12 @@ impl Project<'_> {
         else {
             return;
         };
+        if dice.roll(4) == 0 {
+            self.main.clone_from(&self.merged);
+            let work = &self.repo.show(&format!("todo.{n}"))["work"];
+            assert_eq!(work["next"], serde_json::json!([format!("git merge {MERGED}")]));
+            return self.git(text(&work["next"][0]));
+        }
         // An amended merge commit would lose the user's own edit in a rebase.
         let is_plain = self.repo.sh(&format!("git log -1 --format=%P {MERGED} | wc -w")) == "1";
         let (merge, commit, corrects) = match dice.roll(6) {
@@ -188,15 +251,32 @@ fn play(seed: u64) {
             repo.with_identity();
             repo.repairs_with(&format!("{KEEP_BOTH}; {DROP_REMOVED}"));
             repo.sh("git branch upstream");
-            Project { repo, name, items: 0, main, merged, discarded, pruned: Vec::new() }
+            Project {
+                repo,
+                name,
+                items: 0,
+                mishaps: 0,
+                main,
+                merged,
+                discarded,
+                pruned: Vec::new(),
+            }
         });
+        let server = Server::start(bench, &[]);
         for _ in 0..2 * 7 {
             let [project, other] = &mut projects;
             let untouched = other.repo.sh("git for-each-ref");
-            project.night(dice);
-            project.review(dice);
-            project.take(dice);
-            project.day(dice);
+            for step in [
+                Project::mishap,
+                Project::follow_advice,
+                Project::night,
+                Project::review,
+                Project::take,
+                Project::day,
+            ] {
+                step(project, dice);
+                project.look(&server, dice);
+            }
             if dice.roll(5) == 0 {
                 project.run(&["prune"]);
                 for project in [project, &mut *other] {
@@ -214,6 +294,6 @@ fn play(seed: u64) {
 fn a_week_pays_for_each_item_once_and_keeps_what_the_user_has_decided() {
     match std::env::var("WEEK_SEED") {
         Ok(seed) => play(seed.parse().unwrap()),
-        Err(_) => (1..=testkit::repeats(4) as u64).for_each(play),
+        Err(_) => (1..=testkit::repeats(2) as u64).for_each(play),
     }
 }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 def needs_attention(summary: str) -> bool:
-    """Whether the summary of a completed task has the mark that an index of the store knows."""
+    """Whether the summary of a completed task has the mark of a warning. It counts for rows without typed grounds."""
     return summary.startswith("exit code 0, but ")
 
 

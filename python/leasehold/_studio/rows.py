@@ -38,6 +38,15 @@ class Outcome:
 CANCELLED = Outcome("cancelled", KILLED[0], "Cancelled by user.")
 
 
+def has_warning(evidence: str | None, summary: str) -> bool:
+    """Whether a completed task has a warning. Its typed grounds decide, and only without them its summary."""
+    pieces = json.loads(evidence or "null")
+    for piece in pieces if isinstance(pieces, list) else []:
+        if isinstance(piece, dict) and (grounds := piece.get("leasehold_grounds")) is not None:
+            return bool(grounds.get("attention") or grounds.get("changed_nothing"))
+    return compat.needs_attention(summary)
+
+
 @dataclass(frozen=True)
 class Task:
     """The task of a run. It has no id if it was never queued."""
@@ -49,11 +58,12 @@ class Task:
     exit_code: int | None = None
     ended_at: float | None = None
     invocation_status: str | None = None
+    evidence: str | None = None
 
     @property
     def attention(self) -> str | None:
         """What the user should know of a completed task, such as processes that were killed."""
-        is_marked = self.status == "completed" and compat.needs_attention(self.detail or "")
+        is_marked = self.status == "completed" and has_warning(self.evidence, self.detail or "")
         return f"Needs attention: {self.detail}." if is_marked else None
 
     def outcome(self) -> Outcome:
@@ -81,6 +91,7 @@ class Rows:
             query = f"""
                 SELECT k.key, k.task_id AS id, t.status, coalesce(t.lease_attempts, 0) AS attempts,
                        t.exit_code, t.ended_at, i.status AS invocation_status,
+                       CAST(t.status_evidence_refs AS TEXT) AS evidence,
                        CASE WHEN t.status = 'failed' AND t.error_detail IS NOT NULL THEN t.error_detail
                             ELSE t.status_reason_summary END AS detail
                 FROM leasehold_keys k

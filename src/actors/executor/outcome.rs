@@ -14,7 +14,7 @@ use tracing::{debug, info, warn};
 
 use super::results::Sources;
 use super::retention::retain_logs;
-use super::{exit_record, host, merges, outage, output, results, sharing, worktrees};
+use super::{exit_record, host, merges, outage, output, payment, results, sharing, worktrees};
 use crate::actors::services::Services;
 use crate::actors::state::{State, TaskEnded};
 use crate::domain::ending::{EndedBy, Ending, Execution};
@@ -234,6 +234,11 @@ async fn conclude(
         Some(found) => found.commit(services, report.as_ref(), &mut outcome).await,
         None => None,
     };
+    if let Outcome::Ended(ending) = &mut outcome
+        && belongings.runner
+    {
+        Box::pin(payment::judge(services, attempt, ending)).await;
+    }
     let mut sequel = None;
     if let Some(committed) = &committed {
         let (record, report) = (&committed.tree.record, report.as_ref());

@@ -322,7 +322,10 @@ impl Found {
         }
         let unsent = store(services, &mut committed.tree, diff).await;
         if let Outcome::Ended(ending) = outcome {
-            let Record { warnings, diagnosis, .. } = &committed.tree.record;
+            let Record { warnings, diagnosis, is_unchanged_reply, .. } = &committed.tree.record;
+            if *is_unchanged_reply {
+                ending.note_unchanged();
+            }
             ending.add_attention(unsent.into_iter().chain(warnings.iter().cloned()).collect());
             let mut grounds = Grounds { diagnosis: diagnosis.clone(), ..ending.reason.grounds() };
             if grounds.unmet.is_some() {

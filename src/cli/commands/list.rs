@@ -9,7 +9,7 @@ use std::collections::{HashMap, HashSet};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leasehold::Queue;
-use leasehold::client::{BatchTask, MOST_COUNTED, TaskFilter, TaskGroup, TaskSummary};
+use leasehold::client::{BatchTask, MOST_COUNTED, TaskFilter, TaskGroup, TaskSummary, WorkSummary};
 use leasehold::domain::json::{Map, Value};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
@@ -30,9 +30,8 @@ use crate::cli::output::{cost, out};
 use crate::view::comparison::change_in_words;
 use crate::view::reasons::reasons;
 use crate::view::results::Reported;
-use crate::view::tasks::{
-    INTERRUPTED, Labels, attention_of, outcome_of, purpose_of, status_of, with_retried,
-};
+use crate::view::tasks::{INTERRUPTED, Labels, attention_of, purpose_of};
+use crate::view::work::{note_of, status_of};
 use crate::view::worktrees::{left_by, worktrees_of};
 
 const EXAMPLES: &str = "\
@@ -46,7 +45,7 @@ Examples:
 
 /// List the running tasks and the newest others
 ///
-/// NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
+/// For a coding agent or a worktree, STATUS is the state of the whole piece of work, such as ready or needs you. NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
 /// SUBMITTER appears if a listed task is not your own, and HOST if one ran on another machine.
 ///
 /// The tasks of a batch are listed in their order, with their parameters.
@@ -117,8 +116,8 @@ pub(crate) struct List {
     limit: Option<u32>,
     /// Print a JSON array of rows
     ///
-    /// Each has the columns of the table schedule_runs, name, submitter, host, why, branch, results and cost_usd. Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
-    /// status_reason_summary, since they may hold secrets.
+    /// Each has the columns of the table schedule_runs, name, submitter, host, work, why, branch, results and cost_usd. Times are in Unix seconds. Only `show --json` has the columns trigger_context, action_args, error_detail and
+    /// status_reason_summary, and the message of work, since they may hold secrets.
     #[arg(long)]
     json: bool,
     /// Print CSV with parameters, results and status
@@ -144,6 +143,7 @@ pub(crate) struct List {
 struct Row {
     task: Run,
     summary: TaskSummary,
+    work: WorkSummary,
     why: Option<String>,
     worktree: Option<Worktree>,
     place: Option<BatchTask>,
@@ -155,7 +155,7 @@ const COLUMNS: &[Column<Row>] = &[
     ("ID", |row| row.summary.short_id.clone()),
     ("STATUS", |row| match row.summary.is_interrupted {
         true => INTERRUPTED.into(),
-        false => status_of(&row.task).into(),
+        false => status_of(&row.task, &row.work).into(),
     }),
     ("NAME", |row| text::or_none(row.summary.name.as_ref())),
     (SUBMITTER, |row| text::or_none(row.summary.submitter.as_ref())),
@@ -164,13 +164,13 @@ const COLUMNS: &[Column<Row>] = &[
     ("ADDED", |row| text::short_time(row.task.created_at)),
     ("TOOK", |row| text::or_none(row.summary.usage.total_seconds.map(text::length))),
     ("NOTE", |row| {
-        let note = row.why.clone().or_else(|| outcome_of(&row.task));
+        let note =
+            row.why.clone().or_else(|| note_of(&row.task, &row.work, row.summary.is_retried));
         let left = row.worktree.as_ref().and_then(|tree| left_by(&row.task, tree));
         let cost = row.summary.total_cost.and_then(|cost| cost.in_words());
         let changed = change_in_words(row.place.as_ref().and_then(|place| place.changed.as_ref()));
         let notes = changed.into_iter().chain(note).chain(left).chain(cost);
-        let note = notes.reduce(|note, left| format!("{note}; {left}"));
-        text::or_none(with_retried(row.summary.is_retried, note))
+        text::or_none(notes.reduce(|note, left| format!("{note}; {left}")))
     }),
 ];
 
@@ -243,6 +243,7 @@ impl List {
         let mut worktrees = worktrees_of(&queue, &tasks).await?;
         let row = |(task, why): (Run, Option<String>)| Row {
             summary: labels.summary(&task),
+            work: labels.work(&task),
             why: why.map(|why| masked(&why)),
             worktree: worktrees.remove(&task.id),
             results: compared.get(&task.id).map(|row| row.results.clone()).unwrap_or_default(),
@@ -460,6 +461,12 @@ fn as_json(row: &Row, reported: &Reported) -> Result<Value, Failure> {
         columns.insert("submitter".into(), text(&row.summary.submitter));
         columns.insert("host".into(), text(&row.summary.host));
         columns.insert(INTERRUPTED.into(), Value::Bool(row.summary.is_interrupted));
+        // The message may quote the task's output, as the unlisted columns do.
+        let mut work = Value::of(&row.work)?;
+        if let Value::Object(fields) = &mut work {
+            fields.retain(|name, _| name != "message");
+        }
+        columns.insert("work".into(), work);
         columns.insert("why".into(), text(&row.why));
         columns.insert("needs_attention".into(), Value::Bool(attention_of(&row.task).is_some()));
         columns.insert(

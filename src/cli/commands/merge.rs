@@ -48,6 +48,11 @@ pub(crate) struct Merge {
     /// Run this setup command instead of the task's own, such as one that installs a new dependency
     #[arg(long, value_name = "CMD")]
     setup: Option<String>,
+    /// Merge for this local branch instead of the task's base, such as one that was deleted or renamed
+    ///
+    /// The result goes to leasehold-merged/BRANCH, without the commits of its old base. Later replies use the new base too.
+    #[arg(long, value_name = "BRANCH")]
+    into: Option<String>,
     #[command(flatten)]
     shell: ShellOption,
     #[command(flatten)]
@@ -97,6 +102,7 @@ impl Merge {
             self.check.as_ref().map(|text| check_command(text, &self.shell)).transpose()?;
         let setup = self.setup.clone().map(|line| self.shell.command_line(&[line]));
         options.setup = setup.transpose()?.map(Words::Many);
+        options.into.clone_from(&self.into);
         let tracker = Tracker::of_change("queuing", "queued for merging");
         let report = tracker.on(&queue).merge(&Selection::of(&self.tasks), &options).await;
         drop(tracker);

@@ -13,7 +13,6 @@ use leasehold::domain::build::Build;
 use leasehold::domain::missed::{MissedCause, MissedRuns};
 use leasehold::domain::pause::{Pause, Scope};
 use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::internal::abridged;
@@ -30,10 +29,8 @@ use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
 use crate::view::outputs::last_lines;
 use crate::view::reasons::reasons;
-use crate::view::tasks::{
-    Labels, attention_of, number, omitted, omitted_ended, omitted_waiting, outcome_of, purpose_of,
-    with_retried,
-};
+use crate::view::tasks::{Labels, number, omitted, omitted_ended, omitted_waiting, purpose_of};
+use crate::view::work::{note_of, shows_state};
 use crate::view::worktrees::{left_by, worktrees_of};
 
 /// How many running and ended tasks are shown.
@@ -282,17 +279,13 @@ fn ended(seen: &Seen, labels: &Labels, worktrees: &HashMap<String, Worktree>) ->
     let line = |task: &Run| {
         let ended_at = task.ended_at.or(task.updated_at).unwrap_or(now);
         let ago = format!("{} ago", text::length(now - ended_at));
-        let is_retried = labels.summary(task).is_retried;
-        let how = with_retried(is_retried, outcome_of(task));
+        let work = labels.work(task);
+        let note = note_of(task, &work, labels.summary(task).is_retried);
+        let state = shows_state(task, &work).then(|| work.state.to_string());
+        let how = state.into_iter().chain(note).reduce(|state, note| format!("{state}: {note}"));
+        let (mark, tone) = work.mark();
         Line {
-            mark: match task.state() {
-                _ if attention_of(task).is_some() => ("!", Colour::Yellow),
-                Some(Status::Completed) => ("✓", Colour::Green),
-                Some(Status::Cancelled | Status::Skipped) => ("–", Colour::Dim),
-                _ if is_retried => ("↻", Colour::Dim),
-                _ if task.needs_reply() => ("?", Colour::Yellow),
-                _ => ("✗", Colour::Red),
-            },
+            mark: (mark, Colour::from(tone)),
             time: labels.duration(task).map(text::length).unwrap_or_default(),
             note: harmless(&how.map_or_else(|| ago.clone(), |how| format!("{how}, {ago}"))),
             change: worktrees
@@ -344,8 +337,8 @@ fn summary(whole: &BatchOverview) -> String {
     let seen = &whole.tasks;
     let workers = plural(seen.workers.len(), "worker");
     let problems = [
-        (whole.failed_count - whole.question_count, "failed"),
-        (whole.question_count, "with a question"),
+        (whole.plain_failed_count, "failed"),
+        (whole.needs_you_count, if whole.needs_you_count == 1 { "needs you" } else { "need you" }),
     ];
     let problems = problems.into_iter().filter(|(count, _)| *count > 0);
     let failed: String =

@@ -10,7 +10,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::link::forwarded::on_laptop;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::text::{self, Colour};
+use crate::cli::output::text;
 use crate::view::times::now;
 
 const EXAMPLES: &str = "\
@@ -20,9 +20,9 @@ Examples:
   leasehold report --mine
   leasehold report --since 'fri 18:00' --markdown";
 
-/// Show what needs attention, and the results of last night
+/// Show what needs you, and the results of last night
 ///
-/// First come failures, denied tools, closed limits, missed schedules and kept worktrees. Then each result follows with its
+/// First come questions, failures, warnings, closed limits, missed schedules and kept worktrees. Then each result follows with its
 /// answer, branch, check and cost.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
@@ -94,13 +94,5 @@ impl Report {
 }
 
 fn paint(text: &str, tone: Tone) -> String {
-    let colour = match tone {
-        Tone::Strong => Colour::Bold,
-        Tone::Good => Colour::Green,
-        Tone::Warning => Colour::Yellow,
-        Tone::Bad => Colour::Red,
-        Tone::Active => Colour::Cyan,
-        _ => Colour::Dim,
-    };
-    text::paint(text, colour)
+    text::paint(text, tone.into())
 }

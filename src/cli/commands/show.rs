@@ -3,7 +3,10 @@
 mod batch;
 mod settings;
 
-use leasehold::client::{Found, LinkedTask, ReportCost, TaskDetail, TaskResult, TaskUsage};
+use leasehold::client::{
+    Found, LinkedTask, ReportCost, TaskDetail, TaskResult, TaskUsage, WorkReason, WorkState,
+    WorkSummary,
+};
 use leasehold::domain::batch::is_batch_limit;
 use leasehold::domain::capability::OURS;
 use leasehold::domain::describe::quoted;
@@ -24,17 +27,18 @@ use crate::cli::args::tasks;
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::outline::{has_parts, outline};
+use crate::cli::output::work::name_for;
 use crate::cli::output::{cost, out, text};
 use crate::view::comparison::origin_of_results;
 use crate::view::harmless::{Terminal, harmless, last_redraw};
-use crate::view::merges::standing;
 use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported, results_in_words};
 use crate::view::tasks::{
-    AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, duration_of, has_failed, label_of,
-    outcome_of, peak_memory_of, status_of,
+    AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, duration_of, label_of, outcome_of,
+    peak_memory_of,
 };
 use crate::view::times::now;
+use crate::view::work::{advice_in_words, in_words, shows_state};
 use crate::view::worktrees::{NO_CHANGES, NOT_COMMITTED, TaskWorktree, directory_of};
 
 /// Show one task: its result, settings, dependencies, attempts and latest transitions
@@ -50,7 +54,7 @@ pub(crate) struct Show {
     /// Print a JSON object with the columns of the table schedule_runs, the name and the result
     ///
     /// The columns are as stored, so action_args and error_detail may hold secrets. Times are in Unix seconds. The other
-    /// fields are those of the HTTP API: name, submitter, host, command, settings, needs, answer, cost_usd, branch, worktree and so on.
+    /// fields are those of the HTTP API: name, submitter, host, work, command, settings, needs, answer, cost_usd, branch, worktree and so on.
     /// For the history, run `leasehold history TASK --json`.
     #[arg(long)]
     json: bool,
@@ -80,6 +84,7 @@ struct Json<'a> {
     retried: bool,
     branch: Option<&'a str>,
     result: Option<TaskResult>,
+    work: WorkSummary,
     results: &'a Map,
     paused: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -100,7 +105,8 @@ impl Show {
         };
         let detail = whole.detail(&stored.id).await?;
         let (task, reported) = (&detail.task, Reported::from(detail.result.clone()));
-        let work = queue.task_result(&task.id).await?;
+        let merge_status = queue.task_result(&task.id).await?;
+        let work = queue.work_state(task).await?;
         if self.json {
             return out::print(&text::json_object(&Json {
                 stored: &stored,
@@ -117,7 +123,8 @@ impl Show {
                 command: command_of(task),
                 retried: detail.summary.is_retried,
                 branch: detail.worktree.as_ref().and_then(|tree| tree.branch.as_deref()),
-                result: work,
+                result: merge_status,
+                work,
                 results: &detail.results,
                 paused: stored.is_paused(),
                 batch: detail.batch.as_ref().map(PlaceJson::of),
@@ -129,9 +136,9 @@ impl Show {
         let steps = queue.progress(&stored).await?.map(|progress| progress.words(now()));
         let paragraphs = [
             block("answer", reported.answer.as_deref()),
-            result(&detail, &reported),
-            worktree(&detail, work.as_ref()),
-            facts(&detail, waits_for, steps),
+            result(&detail, &reported, &work, &name_for(&queue, &work).await?),
+            worktree(&detail, merge_status.as_ref()),
+            facts(&detail, &work, waits_for, steps),
             outlines(&detail),
             block("error", task.error_detail.as_deref()),
             detail.attempts.iter().map(|it| attempt(it, &detail)).collect(),
@@ -160,24 +167,18 @@ fn block(name: &str, text: Option<&str>) -> String {
 }
 
 /// What the reader must not miss, and what an agent has reported.
-fn result(detail: &TaskDetail, reported: &Reported) -> String {
-    let attention = attention_of(&detail.task).map(str::to_owned);
-    let needs_reply = detail.task.needs_reply() && !detail.summary.is_retried;
+fn result(detail: &TaskDetail, reported: &Reported, work: &WorkSummary, name: &str) -> String {
+    let task = &detail.task;
     let total = detail.summary.total_cost.filter(|_| detail.summary.is_later_turn);
-    let is_failed_agent = reported.session_id.is_some() && has_failed(&detail.task);
-    lines([
+    let has_state = shows_state(task, work) || work.reason == WorkReason::Doubt;
+    let state = has_state.then(|| ("state", Some(in_words(work))));
+    let next = advice_in_words(work, name).into_iter().filter(|_| has_state && task.has_ended());
+    let head = lines(state.into_iter().chain(next.map(|advice| ("next", Some(advice)))));
+    let is_asking = matches!(work.reason, WorkReason::Question | WorkReason::Blocked);
+    head + &lines([
         (INTERRUPTED, detail.summary.is_interrupted.then(|| AFTER_INTERRUPTION.into())),
-        ("failed", outcome_of(&detail.task).filter(|_| is_failed_agent && !needs_reply)),
-        (
-            "needs a reply",
-            needs_reply.then(|| format!("`leasehold reply {} TEXT`", detail.summary.short_id)),
-        ),
-        (
-            "check",
-            (detail.task.needs_reply() && detail.task.has_failed_check()).then(|| "failed".into()),
-        ),
-        ("denied", attention.is_none().then(|| reported.denied_tools.join(", "))),
-        ("needs attention", attention),
+        ("check", (is_asking && task.has_failed_check()).then(|| "failed".into())),
+        ("denied", attention_of(task).is_none().then(|| reported.denied_tools.join(", "))),
         ("cost", reported.cost()),
         ("cost of all turns", total.and_then(|cost| cost.in_words())),
         ("session", reported.session_id.clone()),
@@ -203,7 +204,7 @@ fn worktree(detail: &TaskDetail, result: Option<&TaskResult>) -> String {
             tree.branch_in_words.clone().or_else(|| tree.is_committed.then(|| NO_CHANGES.into())),
         ),
         ("changes", changes),
-        ("result", result.map(standing)),
+        ("merge", result.and_then(|it| Some(format!("see task {:.8}", it.merge_task.as_ref()?)))),
         ("import", tree.import_command(detail).map(|it| format!("`{it}` in your repository"))),
         ("base", Some(tree.base_in_words(detail))),
         ("repository", tree.repository.clone()),
@@ -214,7 +215,12 @@ fn worktree(detail: &TaskDetail, result: Option<&TaskResult>) -> String {
     ])
 }
 
-fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) -> String {
+fn facts(
+    detail: &TaskDetail,
+    work: &WorkSummary,
+    waits_for: Option<String>,
+    steps: Option<String>,
+) -> String {
     let (task, summary) = (&detail.task, &detail.summary);
     let is_running = detail.status == Some(Status::Running);
     let outcome =
@@ -225,11 +231,15 @@ fn facts(detail: &TaskDetail, waits_for: Option<String>, steps: Option<String>) 
     let has_worktree = detail.settings.as_ref().is_some_and(|settings| settings.worktree.is_some());
     let target = task.execution_target.clone().filter(|target| target != "host" && !has_worktree);
     let time = |at: Option<f64>| at.map(text::time);
+    // The state has said how the work has ended. Only an earlier turn or a merge has an end of its own.
+    let is_told = shows_state(task, work)
+        && task.has_ended()
+        && (task.id == work.task || work.state == WorkState::Dropped);
     lines([
         ("name", summary.name.clone()),
         ("title", summary.title.clone()),
-        ("status", Some(status_of(task).into())),
-        ("reason", waits_for.or_else(outcome)),
+        ("status", Some(task.status.clone()).filter(|_| !is_told)),
+        ("reason", waits_for.or_else(outcome).filter(|_| !is_told)),
         ("command", Some(command_of(task))),
         (
             "batch",

@@ -3,9 +3,11 @@
 mod batch;
 pub(super) mod branches;
 mod hosts;
+mod outcome;
 
 use std::convert::Infallible;
 use std::process::ExitCode;
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
@@ -13,24 +15,21 @@ use leasehold::domain::limit::used;
 use leasehold::domain::notation;
 use leasehold::domain::pause::Scope;
 use leasehold::domain::status::Status;
-use leasehold::domain::words::plural;
-use leasehold::internal::{Sort, abridged};
+use leasehold::internal::abridged;
+use leasehold::internal::waits::first_failure;
 use leasehold::store::Run;
 use leasehold::{Config, Error, Queue};
 
 use self::branches::{Chosen, import_others, say_branches};
+pub(crate) use self::outcome::say_end;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{selection, tasks};
-use crate::cli::output::batch::merges_in_words;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::say_why_it_waits;
 use crate::cli::signals::interrupted;
 use crate::cli::watch::{Watch, report_outage};
-use crate::view::tasks::{attention_of, outcome_of};
 
-const CANCELLED: u8 = 3;
-const NOT_FINISHED: u8 = 4;
 /// Further tasks that did not succeed are only counted.
 const MAX_REPORTED: usize = 10;
 const NO_TASKS: &str = "no tasks running or waiting";
@@ -56,7 +55,8 @@ Exit codes:
 ///
 /// If a task ran in a worker's own clone, its branch is imported into your repository. The wait fails if that does.
 ///
-/// The wait includes the merges and repairs of the tasks, and fails if one of them stays unmerged.
+/// The wait includes the merges and repairs of the tasks, and fails if one of them stays unmerged. A task that did not complete
+/// keeps its exit code, even if you have discarded or merged its work since.
 ///
 /// For a batch, a terminal shows a progress bar with the time left.
 #[derive(Debug, clap::Args)]
@@ -268,43 +268,31 @@ async fn conclude(
 ) -> Result<u8, Failure> {
     let waited = wait.await.map_err(outcome_unknown)?;
     let import_code = say_branches(queue, &waited.ended, chosen).await;
-    say_merges(queue, &waited.merges).await;
+    let states = outcome::say_states(queue, &waited).await;
     if only.is_none() && (waited.merges.is_empty() || !waited.ended.is_empty()) {
-        failure::say(&summary(&waited));
+        failure::say(&outcome::summary(&waited, &states));
     }
     hosts::say(queue, &waited.ended).await;
     if !waited.unfinished.is_empty() {
         return Err(Failure::Unknown(format!("{TIMED_OUT}; {}", advice(only))));
     }
-    let codes = waited.ended.iter().map(exit_code).chain(waited.merges.iter().map(merge_code));
-    let mut codes = codes.chain([import_code]);
-    match (codes.find(|code| *code != 0), waited.removed.first()) {
-        (Some(code), _) => Ok(code),
-        (None, Some(id)) => {
+    if let Some(obstacle) = first_failure(&waited) {
+        return Ok(outcome::exit_code(queue, &obstacle).await);
+    }
+    match waited.removed.first() {
+        Some(id) if import_code == 0 => {
             Err(Failure::Unknown(format!("task {id} was removed, so its outcome is unknown")))
         }
-        (None, None) => Ok(0),
+        _ => Ok(import_code),
     }
 }
 
-/// Reports where the last merges and repairs have left their tasks, failures first.
-async fn say_merges(queue: &Queue, merges: &[Run]) {
-    let mut merges = Vec::from_iter(merges.iter().filter(|merge| merge.has_ended()).cloned());
-    merges.sort_on(|merge| merge_code(merge) == 0);
-    merges.truncate(MAX_REPORTED);
-    merges_in_words(queue, &merges).await.iter().for_each(|line| failure::say(line));
-}
-
-/// A task or a repair that no merge follows is unmerged.
-fn merge_code(last: &Run) -> u8 {
-    exit_code(last).max(u8::from(!last.is_merge()))
-}
-
 fn reporter() -> impl FnMut(WaitEvent) {
+    LazyLock::force(&outcome::BEGAN);
     let mut reported = 0;
     move |event| match event {
-        WaitEvent::Ended(task) if !task.is_merge() => {
-            if let Some(message) = end_message(&task).filter(|_| reported < MAX_REPORTED) {
+        WaitEvent::Ended(task) if outcome::is_reported_at_once(&task) => {
+            if let Some(message) = outcome::end_message(&task).filter(|_| reported < MAX_REPORTED) {
                 reported += 1;
                 failure::say(&message);
             }
@@ -328,70 +316,5 @@ fn reporter() -> impl FnMut(WaitEvent) {
         WaitEvent::StoreUnavailable(error) => report_outage(Some(error)),
         WaitEvent::StoreAvailable => report_outage(None),
         _ => {}
-    }
-}
-
-/// Such as `5 tasks: 3 completed, 2 failed`.
-fn summary(Waited { ended, unfinished, removed, .. }: &Waited) -> String {
-    let total = ended.len() + unfinished.len() + removed.len();
-    if total == 0 {
-        return NO_TASKS.into();
-    }
-    let outcomes = Status::ALL.into_iter().map(|status| {
-        let count = ended
-            .iter()
-            .filter(|task| task.status == status.as_str() && !task.needs_reply())
-            .count();
-        (count, status.as_str().replace('_', " "))
-    });
-    let asking = ended.iter().filter(|task| task.needs_reply()).count();
-    let others = [
-        (asking, "waiting for a reply".into()),
-        (unfinished.len(), "unfinished".into()),
-        (removed.len(), "removed".into()),
-    ];
-    let counts = outcomes.chain(others).filter(|(count, _)| *count > 0);
-    let counts: Vec<String> = counts.map(|(count, what)| format!("{count} {what}")).collect();
-    format!("{}: {}", plural(total, "task"), counts.join(", "))
-}
-
-/// Reports how a task has ended, unless all is well.
-pub(crate) fn say_end(task: &Run) {
-    if let Some(message) = end_message(task) {
-        failure::say(&message);
-    }
-}
-
-fn end_message(task: &Run) -> Option<String> {
-    let id = &task.id;
-    let end = match task.state() {
-        Some(Status::Completed) => {
-            return Some(format!(
-                "task {id} completed, but needs attention: {}",
-                attention_of(task)?
-            ));
-        }
-        Some(Status::Failed) if task.needs_reply() => "waits for `leasehold reply`",
-        Some(Status::Failed) => "failed",
-        Some(Status::TimedOut) => "timed out",
-        Some(Status::Cancelled) => "was cancelled",
-        Some(Status::Skipped) => "was skipped",
-        _ => return Some(format!("task {id} has the unknown status {:?}", task.status)),
-    };
-    Some(format!("task {id} {end}: {}", outcome_of(task).unwrap_or_default()))
-}
-
-fn exit_code(task: &Run) -> u8 {
-    match (task.state(), task.exit_code) {
-        (Some(Status::Completed), _) => 0,
-        (Some(Status::Cancelled), _) => CANCELLED,
-        (Some(Status::TimedOut | Status::Skipped), _) => NOT_FINISHED,
-        // As in a shell.
-        (_, Some(signal)) if signal < 0 => u8::try_from(128 - signal).unwrap_or(u8::MAX),
-        // A failure never looks like a success.
-        (_, exit_code) => exit_code
-            .and_then(|code| u8::try_from(code).ok())
-            .filter(|code| *code != 0)
-            .unwrap_or(1),
     }
 }

@@ -16,11 +16,13 @@ use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::tasks;
 use crate::cli::output::failure::Failure;
+use crate::cli::output::work::name_for;
 use crate::cli::output::{batch, compat, out, text};
 use crate::view::harmless::harmless;
 use crate::view::merges;
 use crate::view::outputs::{activity, attempt_dir};
 use crate::view::reasons::{LockLooks, needs_of};
+use crate::view::work::explain_end;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -33,7 +35,7 @@ leasehold why [--json] TASK
 
 /// Explain why a task is not running, or what a new task would wait for
 ///
-/// A line marked `!` blocks the task. For a batch, it explains the first waiting task.
+/// A line marked `!` blocks the task. For ended work, it shows the state and what to type next. For a batch, it explains the first waiting task.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, override_usage = USAGE, mut_args(of_why))]
 pub(crate) struct Why {
@@ -84,7 +86,10 @@ impl Why {
         let queue = abridged(&store.read_with(self.locks.if_usable(&self.state))?);
         match tasks::lookup(&queue, self.task.kind()).await? {
             Found::Task(run) => self.of_run(&queue, &run).await,
-            Found::Batch(batch) => self.of_batch(&queue, &batch).await,
+            Found::Batch(mut batch) => {
+                queue.tally_work(&mut batch).await?;
+                self.of_batch(&queue, &batch).await
+            }
         }
     }
 
@@ -102,7 +107,14 @@ impl Why {
 
     async fn of_run(&self, queue: &Queue, run: &Run) -> Result<Vec<Finding>, Failure> {
         let mut found = queue.why(&run.id).await?;
-        found.extend(queue.task_result(&run.id).await?.as_ref().map(merges::finding));
+        if run.has_ended() {
+            let work = queue.work_state(run).await?;
+            explain_end(&mut found, run, &work, &name_for(queue, &work).await?);
+        }
+        // The line of the state says the same to people.
+        if self.json {
+            found.extend(queue.task_result(&run.id).await?.as_ref().map(merges::finding));
+        }
         if run.state() == Some(Status::Queued) {
             found.extend(self.locks_of(&needs_of(run))?);
             found.extend(self.older_copy(&run.id));

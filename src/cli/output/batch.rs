@@ -1,19 +1,20 @@
 //! The first failures of a batch, and the commands to type next.
 
-use leasehold::client::{BatchTask, Found, ResultState};
+use leasehold::client::{BatchTask, Found, WorkReason, WorkSummary};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::status::Status;
-use leasehold::internal::{has_red_base, is_completed_merge, is_discarded};
+use leasehold::internal::open_failures;
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 use serde::Serialize;
 
+use super::work::next_commands;
 use crate::view::comparison::Caveats;
 use crate::view::tasks::outcome_of;
 
-pub(crate) const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
+const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
 /// Further failures are only counted.
 const MAX_FAILURES: u32 = 5;
 
@@ -24,66 +25,40 @@ pub(crate) struct Failed {
     name: String,
     status: &'static str,
     reason: String,
-    #[serde(skip)]
-    needs_reply: bool,
-    #[serde(skip)]
-    is_removed: bool,
-    #[serde(skip)]
-    has_red_base: bool,
-    /// The merge status of its branch.
-    #[serde(skip)]
-    result: Option<ResultState>,
+    /// Absent if the task was removed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    work: Option<WorkSummary>,
 }
 
 impl Failed {
     /// Such as `sweep.17 failed: exit code 1`.
     pub(crate) fn in_words(&self) -> String {
-        if self.needs_reply {
+        if self.needs_reply() {
             return format!("{} {}", self.name, self.reason);
         }
-        let since = if self.is_merged() { ", but was merged since" } else { "" };
-        format!("{} {}{since}: {}", self.name, self.status.replace('_', " "), self.reason)
+        format!("{} {}: {}", self.name, self.status.replace('_', " "), self.reason)
     }
 
-    fn is_merged(&self) -> bool {
-        matches!(self.result, Some(ResultState::Merged | ResultState::Taken))
+    fn needs_reply(&self) -> bool {
+        let reason = self.work.as_ref().map(|work| work.reason);
+        matches!(reason, Some(WorkReason::Question | WorkReason::Blocked))
     }
 }
 
+/// The first failed tasks, whatever has become of them.
 pub(crate) async fn first_failures(queue: &Queue, batch: &Batch) -> Result<Vec<Failed>, Error> {
-    let mut failures =
-        described(queue, queue.batch_tasks(batch, &FAILED, 0, MAX_FAILURES).await?).await?;
-    for failure in &mut failures {
-        failure.result = queue.task_result(&failure.id).await?.map(|result| result.state);
-    }
-    Ok(failures)
+    described(queue, queue.batch_tasks(batch, &FAILED, 0, MAX_FAILURES).await?).await
 }
 
-/// Describes the first few results that the merge queue did not merge, and returns their total.
-pub(crate) async fn first_unmerged(
+/// The first failed tasks that the user has not dealt with.
+pub(crate) async fn first_open_failures(
     queue: &Queue,
     batch: &Batch,
-) -> Result<(Vec<String>, usize), Error> {
-    let mut merges = queue.last_merges_of_batch(&batch.id).await?;
-    merges.retain(|last| last.has_ended() && !is_completed_merge(last));
-    let count = merges.len();
-    merges.truncate(MAX_FAILURES as usize);
-    Ok((merges_in_words(queue, &merges).await, count))
-}
-
-/// One line for each merge or repair, with its name and outcome.
-pub(crate) async fn merges_in_words(queue: &Queue, merges: &[Run]) -> Vec<String> {
-    let ids: Vec<String> = merges.iter().map(|merge| merge.id.clone()).collect();
-    let (names, mut lines) = (queue.names(&ids).await.unwrap_or_default(), Vec::new());
-    for merge in merges {
-        let problem = queue.task_result(&merge.id).await.ok().flatten().and_then(|it| it.problem);
-        let mut words = problem.or_else(|| outcome_of(merge)).unwrap_or_default();
-        if !is_completed_merge(merge) && is_discarded(queue, merge).await.unwrap_or(false) {
-            words.push_str("; its result was discarded");
-        }
-        lines.push(format!("{}: {words}", names.get(&merge.id).unwrap_or(&merge.id)));
+) -> Result<Vec<Failed>, Error> {
+    if batch.counts.open_failures() == 0 {
+        return Ok(Vec::new());
     }
-    lines
+    described(queue, open_failures(queue, batch, MAX_FAILURES).await?).await
 }
 
 /// The first completed tasks that need attention.
@@ -96,6 +71,7 @@ pub(crate) async fn first_attention(queue: &Queue, batch: &Batch) -> Result<Vec<
 async fn described(queue: &Queue, places: Vec<BatchTask>) -> Result<Vec<Failed>, Error> {
     let tasks =
         queue.tasks_by_id(places.iter().map(|place| place.task_id.clone()).collect()).await?;
+    let mut states = queue.work_states(&tasks).await?;
     let failed = |place: BatchTask| Failed {
         name: place.name(),
         status: place.status.unwrap_or(Status::Failed).as_str(),
@@ -103,10 +79,7 @@ async fn described(queue: &Queue, places: Vec<BatchTask>) -> Result<Vec<Failed>,
             Some(task) => outcome_of(task).unwrap_or_default(),
             None => "the task was removed".into(),
         },
-        needs_reply: tasks.iter().any(|task| task.id == place.task_id && task.needs_reply()),
-        is_removed: !tasks.iter().any(|task| task.id == place.task_id),
-        has_red_base: tasks.iter().any(|task| task.id == place.task_id && has_red_base(task)),
-        result: None,
+        work: states.remove(&place.task_id),
         id: place.task_id,
     };
     Ok(places.into_iter().map(failed).collect())
@@ -132,46 +105,64 @@ pub(crate) async fn argument(queue: &Queue, id: &str, name: &str) -> String {
     if is_same && !name.starts_with('-') { quoted(name) } else { id.to_owned() }
 }
 
-/// The commands that deal with the tasks that did not complete, each with its purpose.
+/// The commands for a batch of agents or worktrees, each with its purpose.
+pub(crate) async fn remedies_for_work(
+    queue: &Queue,
+    batch: &Batch,
+    states: &[&WorkSummary],
+) -> Result<Vec<(String, &'static str)>, Error> {
+    let name = argument(queue, &batch.id, &batch.name).await;
+    let count =
+        |wanted: &[WorkReason]| states.iter().filter(|it| wanted.contains(&it.reason)).count();
+    let mut commands = next_commands(queue, states).await?;
+    if batch.is_halted || count(&[WorkReason::Failed, WorkReason::CheckFailed]) > 1 {
+        commands.push((format!("leasehold retry {name}"), purpose_of_retry(batch)));
+    }
+    if batch.is_paused {
+        commands.push((format!("leasehold resume {name}"), "lets its tasks start again"));
+    }
+    if count(&[WorkReason::Cancelled]) > 0 && !batch.is_halted {
+        let retry = format!("leasehold retry {name} --status cancelled");
+        commands.push((retry, "retries the cancelled tasks"));
+    }
+    Ok(commands)
+}
+
+fn purpose_of_retry(batch: &Batch) -> &'static str {
+    if batch.is_halted {
+        "retries the failures, and the tasks that the halt cancelled"
+    } else {
+        "retries the failures"
+    }
+}
+
+/// The commands that deal with the tasks that did not complete, each with its purpose. `failures` are the first open ones.
 pub(crate) async fn remedies(
     queue: &Queue,
     batch: &Batch,
     failures: &[Failed],
 ) -> Vec<(String, &'static str)> {
-    let (name, mut commands) = (argument(queue, &batch.id, &batch.name).await, Vec::new());
-    if let Some(asking) = failures.iter().find(|task| task.needs_reply) {
+    let name = argument(queue, &batch.id, &batch.name).await;
+    let mut commands = Vec::new();
+    if let Some(asking) = failures.iter().find(|task| task.needs_reply()) {
         let task = argument(queue, &asking.id, &asking.name).await;
         commands.push((format!("leasehold reply {task} TEXT"), "answers its agent"));
     }
-    let is_settled = |task: &&Failed| task.is_removed || task.is_merged();
-    let has_others =
-        batch.counts.failed > failures.iter().filter(|it| it.needs_reply || is_settled(it)).count();
-    let first = failures
-        .iter()
-        .find(|task| !is_settled(task))
-        .or(failures.iter().find(|task| !task.is_removed));
-    if let Some(first) = first.filter(|_| has_others) {
+    let is_retryable = |task: &&Failed| task.work.is_some() && !task.needs_reply();
+    let has_unlisted = batch.counts.open_failures() > failures.len();
+    let stored = failures.iter().find(|task| task.work.is_some() && has_unlisted);
+    if let Some(first) = failures.iter().find(is_retryable).or(stored) {
         let task = argument(queue, &first.id, &first.name).await;
         commands.push((format!("leasehold log {task}"), "shows the output of the first failure"));
-        if batch.counts.failed > failures.len() {
+        if has_unlisted {
             let list = format!("leasehold list {name} --status failed --status timed_out");
             commands.push((list, "lists all failures"));
         }
-        commands.extend(recheck_command(queue, failures).await);
-        let is_red = failures.iter().any(|task| task.has_red_base);
-        commands.push((
-            format!("leasehold retry {name}{}", if is_red { " --update-base" } else { "" }),
-            match batch.is_halted {
-                true => "retries the failures, and the tasks that the halt cancelled",
-                false => "retries the failures",
-            },
-        ));
+        commands.push((format!("leasehold retry {name}"), purpose_of_retry(batch)));
     }
     if batch.counts.attention > MAX_FAILURES as usize {
-        commands.push((
-            format!("leasehold list {name} --group attention"),
-            "lists all that need attention",
-        ));
+        commands
+            .push((format!("leasehold list {name} --group attention"), "lists all with a warning"));
     }
     if batch.is_paused {
         commands.push((format!("leasehold resume {name}"), "lets its tasks start again"));
@@ -194,19 +185,6 @@ pub(crate) async fn remedies(
         ));
     }
     commands
-}
-
-/// The `merge` command that rechecks the work of tasks that failed on a red base.
-async fn recheck_command(queue: &Queue, failures: &[Failed]) -> Option<(String, &'static str)> {
-    let mut names = Vec::new();
-    for Failed { id, name, result, .. } in failures.iter().filter(|task| task.has_red_base) {
-        let is_local = queue.worktree(id).await.ok()?.is_some_and(|tree| tree.remote.is_none());
-        if is_local && matches!(result, Some(ResultState::Open | ResultState::Conflicting)) {
-            names.push(argument(queue, id, name).await);
-        }
-    }
-    let purpose = "checks that work again once the base passes, instead of paying for a retry";
-    (!names.is_empty()).then(|| (format!("leasehold merge {}", names.join(" ")), purpose))
 }
 
 /// Finds the dependency that caused the first cancellation, and returns it as a command-line argument.
@@ -233,7 +211,7 @@ pub(crate) async fn results_command(
 /// Such as `sweep: 58 completed, 2 failed`.
 pub(crate) fn summary(batch: &Batch) -> String {
     let halted = if batch.is_halted { "; halted by --halt-after" } else { "" };
-    format!("{}: {}{halted}", batch.name, batch.counts.outcomes())
+    format!("{}: {}{halted}", batch.name, batch.outcomes())
 }
 
 /// A batch in JSON.

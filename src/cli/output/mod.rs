@@ -20,3 +20,4 @@ pub(crate) mod systemd;
 pub(crate) mod text;
 pub(crate) mod tracker;
 pub(crate) mod usage;
+pub(crate) mod work;

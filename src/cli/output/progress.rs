@@ -3,6 +3,7 @@
 use std::io::{IsTerminal, stderr};
 use std::time::Duration;
 
+use leasehold::client::WorkState;
 use leasehold::types::Batch;
 use unicode_width::UnicodeWidthStr;
 
@@ -43,15 +44,23 @@ impl Layout {
         let name = cut(&harmless(&batch.name), self.name);
         let mut line = name.clone() + &" ".repeat(self.name.saturating_sub(name.width())) + GAP;
         if self.bar > 0 {
-            let colour = if batch.counts.failed > 0 { Colour::Red } else { Colour::Green };
-            let is_stopped = batch.has_ended()
-                && batch.counts.failed == 0
-                && batch.counts.completed < batch.counts.total;
-            let colour = if is_stopped { Colour::Dim } else { colour };
+            let colour = colour_of(batch);
             line += &bar((batch.counts.ended(), batch.counts.total), self.bar, colour, paint);
             line += GAP;
         }
         line + &cut(&batch.progress(), self.words)
+    }
+}
+
+fn colour_of(batch: &Batch) -> Colour {
+    let counts = &batch.counts;
+    match &batch.work {
+        Some(work) if work.count(WorkState::NeedsYou) > 0 => Colour::Yellow,
+        Some(work) if work.state() == WorkState::Dropped => Colour::Dim,
+        Some(_) => Colour::Green,
+        None if counts.open_failures() > 0 => Colour::Red,
+        None if batch.has_ended() && counts.completed < counts.total => Colour::Dim,
+        None => Colour::Green,
     }
 }
 

@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::io::{IsTerminal, stderr, stdout};
 use std::sync::LazyLock;
 
+use leasehold::client::Tone;
 use leasehold::domain::json::Value;
 use leasehold::domain::words::shortened;
 use leasehold::store::HistoryEntry;
@@ -50,6 +51,19 @@ pub(crate) enum Colour {
     Cyan = 36,
     Bold = 1,
     Dim = 2,
+}
+
+impl From<Tone> for Colour {
+    fn from(tone: Tone) -> Colour {
+        match tone {
+            Tone::Strong => Colour::Bold,
+            Tone::Good => Colour::Green,
+            Tone::Warning => Colour::Yellow,
+            Tone::Bad => Colour::Red,
+            Tone::Active => Colour::Cyan,
+            _ => Colour::Dim,
+        }
+    }
 }
 
 /// Colours a text, if people read it on a terminal and want colours (no-color.org).

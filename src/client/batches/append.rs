@@ -17,7 +17,7 @@ use crate::domain::words::plural;
 use crate::error::Error;
 use crate::store::ops::{
     AppendBatch, BatchRow, Member, PlacedBatch, batch_members, discarded, settings_of,
-    similar_batches, unanswered,
+    similar_batches,
 };
 use crate::worktree::listed;
 
@@ -437,7 +437,7 @@ impl Queue {
         key: &RowKey,
     ) -> Result<Vec<(Vec<String>, KnownRow)>, Error> {
         let members = self.read(batch_members(batch.id.clone(), Vec::new(), 0, u32::MAX)).await?;
-        let (discarded, asking) = (self.read(discarded()).await?, self.read(unanswered()).await?);
+        let (discarded, asking) = (self.read(discarded()).await?, self.awaiting_reply().await?);
         let known = |Member { number, task_id: id, status, parameters, discarded_id, .. }| {
             let values: Vec<String> = serde_json::from_str(&parameters.0).unwrap_or_default();
             let row = KnownRow {

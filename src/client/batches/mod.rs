@@ -25,6 +25,7 @@ pub use new_batch::{MAX_BATCH_BYTES, NewBatch};
 pub(super) use output_files::OutputFiles;
 pub(super) use patches::{BYPASSED, Patches};
 pub use results::BatchResults;
+pub use results::open_failures;
 
 use super::{Found, NewTask, Queue};
 use crate::domain::batch::{Batch, is_batch_limit, task_name};

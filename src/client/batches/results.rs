@@ -12,7 +12,7 @@ use crate::domain::json::Map;
 use crate::domain::results::{MAX_RESULTS, ResultColumn, ResultColumns, SortKey, SortOrder};
 use crate::domain::status::Status;
 use crate::error::Error;
-use crate::store::ops::{members_needing_attention, results_of};
+use crate::store::ops::{self, members_needing_attention, results_of};
 
 /// A part of the table of a batch's parameters and results.
 #[derive(Debug, Clone, Default)]
@@ -74,6 +74,19 @@ impl Queue {
         let members = self.read(members_needing_attention(batch.id.clone())).await?;
         self.rows_of(batch, members).await
     }
+}
+
+/// Lists the first failed tasks of a batch that the user has neither discarded nor merged.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn open_failures(
+    queue: &Queue,
+    batch: &Batch,
+    limit: u32,
+) -> Result<Vec<BatchTask>, Error> {
+    let members = queue.read(ops::open_failures(batch.id.clone(), limit)).await?;
+    queue.rows_of(batch, members).await
 }
 
 impl Comparison {

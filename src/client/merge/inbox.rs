@@ -1,31 +1,38 @@
-//! Reads the merge status of tasks from the store and from git.
+//! Reads the results of tasks with a worktree from the store and from git, and their merged branches.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
+use std::path::Path;
+use std::pin::pin;
+use std::sync::Arc;
 
-use crate::client::Queue;
+use futures_util::future::{Either, select};
+
+use super::git_facts::{Answer, Answers, Question, ask_git};
 use crate::client::left_out::LeftOutReason;
+use crate::client::work_state::Piece;
+use crate::client::{Queue, sleep};
 use crate::config::host_name;
-use crate::domain::grounds::Unmet;
-use crate::domain::merge::{Checked, MergeRequest, ResultState, TaskResult, merged_branch};
-use crate::domain::secret::masked;
+use crate::domain::checkouts::Home;
+use crate::domain::merge::{ResultState, TaskResult, merged_branch};
 use crate::domain::status::Status;
-use crate::domain::worktree::{DiffStat, TARGET, Worktree};
+use crate::domain::work::facts::{Location, MergeOutcome};
+use crate::domain::worktree::{TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
-use crate::report::line_of_check;
-use crate::report::merged::{MergedBranch, SetAsideBranch};
-use crate::report::phrases::{attention_of, outcome_of};
+use crate::report::merged::{HeldResult, MergedBranch, SetAsideBranch};
 use crate::store::ops::{
-    StoredResult, last_merges, merged_members, merges_among, stored_results, worktrees_of,
+    StoredResult, StoredTurns, last_merges, merged_members, merges_among, stored_results,
+    stored_turns, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
-use crate::worktree::{Repository, Standing, listed};
+use crate::worktree::{BranchSummary, Search, listed};
 
-/// The result of one session.
+/// A piece of work with a worktree.
 #[derive(Debug, Clone)]
 pub(in crate::client) struct Entry {
     pub stored: StoredResult,
-    pub standing: Standing,
+    pub git: Answer,
+    pub piece: Piece,
     pub result: TaskResult,
 }
 
@@ -39,25 +46,25 @@ pub(in crate::client) struct Inbox {
 }
 
 impl Entry {
+    pub fn location(&self) -> Location {
+        self.piece.facts.location
+    }
+
+    /// Whether one of its tasks is waiting or running.
+    pub fn is_working(&self) -> bool {
+        self.piece.facts.unfinished.is_some()
+    }
+
     /// Whether the merged branch holds it, or did when git could last be asked.
     pub fn is_held(&self) -> bool {
-        self.standing.rank.is_some()
-            || self.standing.state == ResultState::Unknown && self.stored.work.merged_tip.is_some()
+        let is_unknown = matches!(self.location(), Location::Unknown(_));
+        self.git.branch.rank.is_some() || is_unknown && self.stored.work.merged_tip.is_some()
     }
-}
 
-/// Whether this is a completed merge or revert. A completed repair has not merged anything.
-pub fn is_completed_merge(task: &Run) -> bool {
-    task.is_merge() && task.state() == Some(Status::Completed)
-}
-
-/// Whether the result that this task, merge or repair has worked on was discarded.
-///
-/// # Errors
-/// [`Error::Store`] when the store cannot be read.
-pub async fn is_discarded(queue: &Queue, task: &Run) -> Result<bool, Error> {
-    let results = queue.results_of(vec![queue.source_of(task).await?]).await?;
-    Ok(results.iter().any(|result| result.is_discarded))
+    /// Whether it has left the merged branch because of something that the user did.
+    pub fn has_left_merged_branch(&self) -> bool {
+        matches!(self.location(), Location::PartlyTaken | Location::Reverted | Location::SetAside)
+    }
 }
 
 impl Queue {
@@ -99,20 +106,21 @@ impl Queue {
         task: &Run,
     ) -> Result<Option<String>, Error> {
         let entry = self.inbox_of(vec![self.source_of(task).await?]).await?.pop();
-        Ok(entry.and_then(|Entry { stored, standing, .. }| {
-            let (base, rest) = (stored.base_branch, listed(standing.rest?)?);
+        Ok(entry.and_then(|Entry { stored, git, .. }| {
+            let rest = listed(git.branch.rest)?;
             Some(format!(
-                "the reply starts from {base}, and drops what you have not taken of {rest}; that stays in commit {:.10}",
-                stored.work.head
+                "the reply starts from {}, and drops what you have not taken of {rest}; that stays in commit {:.10}",
+                stored.base_branch, stored.work.head
             ))
         }))
     }
 
     /// Whether the merge queue has stopped at this task, and the user has merged the work by hand.
     async fn is_overtaken(&self, last: &Run) -> Result<bool, Error> {
-        let is_settled =
-            |request: MergeRequest| request.is_revert || last.state() == Some(Status::Completed);
-        if !last.has_ended() || last.merge_request().is_some_and(is_settled) {
+        let is_settled = last
+            .merge_request()
+            .is_some_and(|request| request.is_revert || last.state() == Some(Status::Completed));
+        if !last.has_ended() || is_settled {
             return Ok(false);
         }
         let entry = self.inbox_of(vec![self.source_of(last).await?]).await?.pop();
@@ -156,124 +164,87 @@ impl Queue {
         results: Vec<StoredResult>,
         since: f64,
     ) -> Result<Inbox, Error> {
-        let asked = results.iter().filter(|it| it.work.branch.is_some() && !it.is_discarded);
-        let asked = asked.filter(|it| !it.tree.awaits_import());
-        let asked: Vec<_> = asked.map(|it| (it.clone(), self.is_here(&it.tree))).collect();
-        let (mut standings, inbox) = match asked.is_empty() {
-            true => Default::default(),
-            false => off_thread(move || ask_git(&asked, since)).await.unwrap_or_default(),
-        };
-        let mut entries = Vec::new();
+        let work_ids = results.iter().map(|it| it.tree.tree_id.clone()).collect();
+        let mut turns = self.read(stored_turns(work_ids)).await?;
+        let Answers { results: mut answers, bases } = self.ask_git(&results, since).await;
+
+        let mut inbox = Inbox::default();
         for mut stored in results {
-            let (standing, stat) =
-                standings.remove(&stored.work.tree_id).unwrap_or((Standing::UNKNOWN, None));
-            stored.tree.stat = stat.unwrap_or(stored.tree.stat);
-            let last = stored.last_merge.as_ref();
-            let state = match standing.state {
-                _ if last.is_some_and(|last| !last.has_ended()) => ResultState::Merging,
-                _ if stored.is_discarded => ResultState::Discarded,
-                _ if stored.tree.awaits_import() => ResultState::NotImported,
-                state => state,
-            };
-            let is_empty = stored.tree.stat.files == 0 && last.is_some_and(Run::is_merge);
-            let problem = match (state, last) {
-                (ResultState::Open | ResultState::Conflicting, last)
-                    if let Some(rest) = standing.rest.as_ref().and_then(listed)
-                        && last.is_none_or(is_completed_merge) =>
-                {
-                    Some(format!(
-                        "{} has some of its lines, and differs in {rest}; merge it again for the rest, or discard it if you have taken what you want",
-                        stored.base_branch
-                    ))
-                }
-                (ResultState::Open, _) if is_empty && standing.rank.is_none() => None,
-                (
-                    ResultState::Open | ResultState::Conflicting | ResultState::Unknown,
-                    Some(last),
-                ) => self.problem_of(last, &standing).await?.or(standing.conflict.clone()),
-                (ResultState::Merged, Some(last))
-                    if last.merge_request().is_some_and(|request| request.is_revert) =>
-                {
-                    self.problem_of(last, &standing).await?
-                }
-                (ResultState::Open | ResultState::Unknown, None) if stored.is_held_back => {
-                    Some("not merged".into())
-                }
-                (ResultState::Conflicting, None) if stored.is_held_back => {
-                    standing.conflict.as_ref().map(|it| format!("not merged: {it}"))
-                }
-                (ResultState::Conflicting, None) => standing.conflict.clone(),
-                _ => None,
-            };
-            let result = TaskResult {
-                state,
-                merged_branch: merged_branch(&stored.base_branch),
-                base_branch: stored.base_branch.clone(),
-                merge_task: last.map(|last| last.id.clone()),
-                repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
-                problem: problem.as_deref().map(masked),
-                has_revert: is_unwanted(&stored),
-                has_passed_merge: matches!(state, ResultState::Merged | ResultState::Taken)
-                    && last.is_some_and(is_completed_merge),
-                diagnosis: last.and_then(|last| last.grounds().diagnosis),
-                was_merged: standing.is_reverted
-                    || standing.set_aside.is_some()
-                    || standing.rest.is_some(),
-            };
-            entries.push(Entry { stored, standing, result });
+            let git = answers.remove(&stored.work.tree_id).unwrap_or_else(|| unasked(&stored));
+            stored.tree.stat = git.stat.unwrap_or(stored.tree.stat);
+            let turns = turns.remove(&stored.tree.tree_id);
+            let turns = turns.unwrap_or_else(|| StoredTurns::of(&stored.task));
+            let base = bases.get(&(stored.tree.repository.clone(), stored.base_branch.clone()));
+            let merged = base.and_then(|base| base.merged.as_ref());
+            inbox.entries.push(self.entry(stored, turns, git, merged).await?);
         }
-        Ok(Inbox { entries, ..inbox })
+
+        for ((repository, base_branch), base) in bases {
+            let recent = base.set_aside.into_iter().filter(|(at, _)| *at >= since);
+            inbox.set_aside.extend(recent.map(|(_, reference)| SetAsideBranch {
+                repository: repository.clone(),
+                branch: merged_branch(&base_branch),
+                reference,
+            }));
+            let is_of_base = |entry: &&Entry| {
+                entry.stored.tree.repository == repository
+                    && entry.stored.base_branch == base_branch
+            };
+            let entries = Vec::from_iter(inbox.entries.iter().filter(is_of_base));
+            inbox.branches.extend(base.merged.and_then(|summary| describe(&summary, &entries)));
+        }
+        Ok(inbox)
     }
 
-    /// Why the merge queue has stopped at this merge or repair.
-    async fn problem_of(&self, last: &Run, standing: &Standing) -> Result<Option<String>, Error> {
-        let why = outcome_of(last).unwrap_or_else(|| last.status.clone());
-        if let Some(request) = last.merge_request() {
-            let verb = if request.is_revert { "discarded" } else { "merged" };
-            return Ok(match last.state() {
-                Some(Status::Completed) if standing.is_reverted => Some(format!(
-                    "{} had it, and has it no longer; discard it, or merge it again",
-                    request.base_branch
-                )),
-                Some(Status::Completed) if let Some(reference) = &standing.set_aside => {
-                    Some(format!(
-                        "not merged: it {}, so it stayed behind in {reference}; if you have taken it, discard it",
-                        standing
-                            .conflict
-                            .clone()
-                            .unwrap_or(format!("no longer passed on {}", request.base_branch))
-                    ))
-                }
-                Some(Status::Completed) => (standing.state == ResultState::Open).then(|| {
-                    format!(
-                        "it was merged, but its work has changed or is no longer in {}",
-                        request.merged_branch()
-                    )
-                }),
-                Some(Status::Cancelled) => None,
-                _ => Some(format!("not {verb}: {why}")),
-            });
-        }
-        let request = self.stored_task(last).await.ok().and_then(|it| it.settings.options().repair);
-        let request = request.unwrap_or_default();
-        let grounds = last.grounds();
-        let why = match attention_of(last) {
-            Some(attention) => format!("its repair needs attention: {attention}"),
-            None if let Some(unmet) = &grounds.unmet => match unmet {
-                Unmet::Markers(_) => request.still(&request.obstacle),
-                _ => {
-                    let detail = masked(last.error_detail.as_deref().unwrap_or_default());
-                    let line = line_of_check(&detail, &grounds).map(|line| format!(": {line}"));
-                    let line = line.unwrap_or_default();
-                    request.still(&format!("fails ({unmet}{line}{})", grounds.advice()))
-                }
-            },
-            None if last.needs_reply() => {
-                format!("{}, and its repair needs a reply", request.obstacle)
-            }
-            None => format!("{}, and its repair did not complete: {why}", request.obstacle),
+    async fn ask_git(&self, results: &[StoredResult], since: f64) -> Answers {
+        let is_asked = |it: &&StoredResult| {
+            it.work.branch.is_some() && !it.is_discarded && !it.tree.awaits_import()
         };
-        Ok(Some(format!("not merged: {why}")))
+        let asked = Vec::from_iter(results.iter().filter(is_asked));
+        if asked.is_empty() {
+            return Answers::default();
+        }
+        let here = self.checkouts();
+        let own_root = self.directory.as_deref().and_then(|directory| root_of(directory, &here.0));
+        // A notification or a page has no directory. It names the repository only if there are several.
+        let names_repository = self.directory.is_some()
+            || here.is_ambiguous(asked.iter().map(|it| &it.tree.repository));
+        let question = |result: &StoredResult| Question {
+            work: result.work.clone(),
+            repository: result.tree.repository.clone(),
+            base_branch: result.base_branch.clone(),
+            base_name: result.tree.base_name.clone(),
+            search: if result.task.updated_at >= Some(since) {
+                Search::Always
+            } else {
+                Search::WhileOffered
+            },
+            is_here: self.is_here(&result.tree),
+            seat: match &own_root {
+                Some(root) if here.has(&Home::Root(result.tree.repository.clone())) => {
+                    (root.clone(), false)
+                }
+                _ => (result.tree.repository.clone(), names_repository),
+            },
+        };
+        let questions: Arc<[Question]> = asked.into_iter().map(question).collect();
+
+        let ask = {
+            let questions = Arc::clone(&questions);
+            let shared = Arc::clone(&self.shared);
+            off_thread(move || ask_git(&questions, since.is_finite(), &shared.git_memory))
+        };
+        let answers = match self.git_timeout {
+            None => ask.await.map_err(|error| error.to_string()),
+            Some(timeout) => match select(pin!(ask), pin!(sleep(timeout))).await {
+                Either::Left((answers, _)) => answers.map_err(|error| error.to_string()),
+                Either::Right(_) => Err(format!("no answer after {} s", timeout.as_secs())),
+            },
+        };
+        answers.unwrap_or_else(|error| {
+            let unknown = |it: &Question| (it.work.tree_id.clone(), Answer::failed(&error));
+            Answers { results: questions.iter().map(unknown).collect(), ..Answers::default() }
+        })
     }
 
     /// Finds the tasks that the merge queue needs: later merges run the checks of merged tasks, and failed merges must stay in the report.
@@ -291,12 +262,15 @@ impl Queue {
         });
         let mut held = HashMap::new();
         for entry in self.inbox(results, f64::INFINITY).await?.entries {
-            let Entry { stored, result, .. } = &entry;
-            if result.state == ResultState::Merging
-                || result.problem.is_some() && result.merge_task.is_some()
-            {
+            let Entry { stored, result, git, .. } = &entry;
+            let is_stuck = result.problem.is_some() && result.merge_task.is_some();
+            if result.state == ResultState::Merging || is_stuck || git.error.is_some() {
+                let reason = || match &git.error {
+                    Some(error) => LeftOutReason::GitFailed(error.clone()),
+                    None => LeftOutReason::NotMergedYet,
+                };
                 let ids = stored.task_ids.iter().chain(&stored.merge_ids).chain(&result.merge_task);
-                held.extend(ids.map(|id| (id.clone(), LeftOutReason::NotMergedYet)));
+                held.extend(ids.map(|id| (id.clone(), reason())));
             } else if entry.is_held() {
                 let reason = || LeftOutReason::InMergedBranch(result.merged_branch.clone());
                 held.extend(stored.task_ids.iter().map(|id| (id.clone(), reason())));
@@ -306,96 +280,53 @@ impl Queue {
     }
 }
 
-/// Whether the user has asked for a revert that is unfinished or has failed.
-fn is_unwanted(result: &StoredResult) -> bool {
-    result.last_merge.as_ref().is_some_and(|last| {
-        last.merge_request().is_some_and(|request| request.is_revert)
-            && !matches!(last.state(), Some(Status::Completed | Status::Cancelled))
+/// Where the changes of a result are that git is not asked about.
+fn unasked(stored: &StoredResult) -> Answer {
+    Answer::at(if stored.tree.awaits_import() {
+        Location::NotImported
+    } else if stored.work.branch.is_some() {
+        Location::Deleted
+    } else {
+        Location::NoBranch
     })
 }
 
-/// Returns the standings by the id of the tree, with the size of work that was changed or partly taken by hand, and an inbox
-/// without entries. Those that git cannot tell are missing. This blocks.
-fn ask_git(
-    results: &[(StoredResult, bool)],
-    since: f64,
-) -> (HashMap<String, (Standing, Option<DiffStat>)>, Inbox) {
-    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (result, is_here) in results {
-        groups
-            .entry((&result.tree.repository, &result.base_branch))
-            .or_default()
-            .push((result, is_here));
-    }
-    let (mut standings, mut inbox, mut repositories) =
-        (HashMap::new(), Inbox::default(), HashMap::new());
-    for ((path, base_branch), results) in groups {
-        let Ok(repository) = repositories.entry(path).or_insert_with(|| Repository::read(path))
-        else {
-            continue;
-        };
-        let Ok(target) = repository.target(base_branch) else { continue };
-        if since.is_finite() {
-            let recent =
-                repository.set_aside(base_branch, None).into_iter().filter(|(at, _)| *at >= since);
-            inbox.set_aside.extend(recent.map(|(_, reference)| SetAsideBranch {
-                repository: path.clone(),
-                branch: merged_branch(base_branch),
-                reference,
-            }));
+/// The innermost of the checkouts that has this directory.
+fn root_of(directory: &Path, roots: &[String]) -> Option<String> {
+    let directory = directory.canonicalize().ok()?;
+    roots.iter().filter(|root| directory.starts_with(root)).max_by_key(|root| root.len()).cloned()
+}
+
+/// Describes a merged branch. `entries` are the results of its base.
+fn describe(summary: &BranchSummary, entries: &[&Entry]) -> Option<MergedBranch> {
+    let offered = Vec::from_iter(entries.iter().filter(|entry| entry.git.is_on_offer()));
+    let first = offered.first()?;
+    let held = summary.offered.iter().map(|work| {
+        let entry = entries.iter().find(|entry| entry.stored.work.tree_id == work.tree_id);
+        HeldResult {
+            name: entry.map_or(&work.name, |entry| &entry.stored.work.name).clone(),
+            task: entry.map_or(work.task_id.to_string(), |entry| entry.stored.task.id.clone()),
+            state: entry.map(|entry| entry.piece.summary.state),
         }
-        let (mut task_ids, mut earlier_versions, mut unwanted) =
-            (Vec::new(), Vec::new(), Vec::new());
-        for (result, is_here) in results {
-            let is_recent = result.task.updated_at >= Some(since);
-            let standing = repository.standing(&target, &result.work, is_recent).ok();
-            if let Some(standing) =
-                standing.filter(|it| *is_here || it.state != ResultState::Deleted)
-            {
-                let rank = standing.rank.filter(|_| standing.rest.is_none());
-                let is_untaken = rank.is_some() && standing.state != ResultState::Taken;
-                task_ids.extend(is_untaken.then(|| result.task.id.clone()));
-                if standing.rank.is_some() && is_unwanted(result) {
-                    unwanted.push(format!(
-                        "it still has {}, which you asked to discard",
-                        result.work.name
-                    ));
-                }
-                let is_newer = standing.is_open();
-                earlier_versions
-                    .extend(rank.filter(|_| is_newer).map(|_| result.work.name.clone()));
-                let diff =
-                    || repository.open_diff(&target, &result.work, &result.tree.base_name, 0).ok();
-                let stat = (is_newer && standing.is_extended || standing.rest.is_some())
-                    .then(diff)
-                    .flatten()
-                    .map(|(diff, _)| diff.decoded().stat);
-                standings.insert(result.work.tree_id.clone(), (standing, stat));
-            }
-        }
-        if !task_ids.is_empty()
-            && let Ok((check, stat, warning)) = repository.summary(&target)
-        {
-            let by_hand = || {
-                format!(
-                    "{}: it was changed by hand, or its reflog has expired",
-                    Checked::Nothing.text()
-                )
-            };
-            inbox.branches.push(MergedBranch {
-                is_elsewhere: false,
-                repository: path.clone(),
-                branch: merged_branch(base_branch),
-                base_branch: base_branch.clone(),
-                check: masked(&check.as_ref().map_or_else(by_hand, Checked::text)),
-                warning: warning.into_iter().chain(unwanted).reduce(|a, b| format!("{a}; {b}")),
-                files: stat.files,
-                insertions: stat.insertions,
-                deletions: stat.deletions,
-                task_ids,
-                earlier_versions,
-            });
-        }
-    }
-    (standings, inbox)
+    });
+    let is_unwanted = |entry: &&&Entry| {
+        let is_reverting = entry.result.is_being_discarded();
+        let has_failed = entry.piece.facts.merge == MergeOutcome::RevertFailed;
+        entry.git.branch.rank.is_some() && (is_reverting || has_failed)
+    };
+    let names = |entries: &mut dyn Iterator<Item = &&Entry>| {
+        Vec::from_iter(entries.map(|entry| entry.stored.work.name.clone()))
+    };
+    let mut branch = MergedBranch::new(
+        &first.stored.tree.repository,
+        &first.stored.base_branch,
+        first.git.destination.clone()?,
+        summary,
+        &names(&mut entries.iter().filter(is_unwanted)),
+    );
+    branch.task_ids = offered.iter().map(|entry| entry.stored.task.id.clone()).collect();
+    branch.earlier_versions =
+        names(&mut offered.iter().copied().filter(|entry| entry.location().is_open()));
+    branch.results = held.collect();
+    Some(branch)
 }

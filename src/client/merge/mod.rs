@@ -1,5 +1,6 @@
 //! Merging and discarding results on request.
 
+pub(crate) mod git_facts;
 pub(crate) mod inbox;
 mod plan;
 mod steps;
@@ -19,7 +20,7 @@ use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::store::meter::Stage;
-use crate::store::ops::{Discard, StoredResult, SubmitMerge, stored_results};
+use crate::store::ops::{Discard, NewBase, StoredResult, SubmitMerge, stored_results};
 use crate::worktree::{Repository, WorktreeError};
 
 /// The values that were erased when a task ended. Its check and a repair may need them.
@@ -34,6 +35,8 @@ pub struct MergeOptions {
     pub check: Option<Words>,
     /// For a merge, a setup command that replaces the tasks' own.
     pub setup: Option<Words>,
+    /// For a merge, a local branch that replaces the tasks' base, also for later replies.
+    pub into: Option<String>,
 }
 
 /// The outcome of a merge or discard request.
@@ -87,7 +90,12 @@ pub struct MergePlan {
 
 enum Step {
     /// `task` is a copy of the one with the result, and `failed` the id of an earlier merge.
-    Queue { request: MergeRequest, task: Box<NewTask>, failed: Option<String> },
+    Queue {
+        request: MergeRequest,
+        task: Box<NewTask>,
+        failed: Option<String>,
+        new_base: Option<NewBase>,
+    },
     /// The merge with this id is already in the queue for this branch.
     Queued(String, String),
     /// Takes the tasks out of the report, and deletes their branch in a repository.
@@ -142,9 +150,13 @@ impl Queue {
         let is_here = |result: &StoredResult| here.has(&Home::Root(result.tree.repository.clone()));
         let has_own = results.iter().any(is_here);
         for entry in self.inbox(results, f64::INFINITY).await?.entries {
-            if entry.result.state == ResultState::Taken
-                && entry.standing.has_branch
-                && !self.is_working(&entry).await?
+            if let Some(error) = &entry.git.error {
+                let label = self.labels(vec![entry.stored.task.id.clone()]).await.pop();
+                let reason = LeftOutReason::GitFailed(error.clone());
+                plan.report.skipped.extend(label.map(|label| LeftOut::new(label, reason)));
+            } else if entry.result.state == ResultState::Taken
+                && entry.git.branch.has_branch
+                && !entry.is_working()
             {
                 let stored = entry.stored;
                 let label = self.labels(vec![stored.task.id.clone()]).await.pop();
@@ -216,7 +228,7 @@ impl Queue {
                 report.queued.push(QueuedMerge { task, id, branch });
                 return Ok(false);
             }
-            Step::Queue { request, task: source, failed } => {
+            Step::Queue { request, task: source, failed, new_base } => {
                 let is_confined = source.settings.is_confined();
                 let (mut merge, mut renewed) = (source.into_merge(&request), Renewed::default());
                 merge.settings.submitter = self.identity().map(str::to_owned);
@@ -228,7 +240,7 @@ impl Queue {
                 self.renew(&mut merge.settings, caller, &mut renewed)?;
                 let submit = self.checked_step(merge)?;
                 let id = submit.id.clone();
-                let stored = self.insert(SubmitMerge { submit, failed }, &[&id]).await;
+                let stored = self.insert(SubmitMerge { submit, failed, new_base }, &[&id]).await;
                 let mut queued =
                     self.queued(stored.map(|_| id).map_err(Into::into), renewed).await?;
                 queued.warnings.retain(|warning| !report.warnings.contains(warning));

@@ -9,17 +9,18 @@ use crate::client::Queue;
 use crate::client::copy::copy_of;
 use crate::client::left_out::LeftOut;
 use crate::client::selection::{Selected, Selection};
+use crate::domain::describe::quoted;
 use crate::domain::erased::Sort;
-use crate::domain::merge::{MergeRequest, ResultState};
+use crate::domain::merge::{MergeRequest, ResultState, base_branch, limit_name};
 use crate::domain::redrive::NewTry;
 use crate::domain::spec::Spec;
 use crate::domain::status::Status;
 use crate::domain::words::plural;
+use crate::domain::work::facts::{Location, Obscurity};
 use crate::error::Error;
-use crate::report::phrases::attention_of;
 use crate::store::Run;
 use crate::store::meter::Stage;
-use crate::store::ops::has_open_reply;
+use crate::store::ops::NewBase;
 
 impl Queue {
     pub(super) async fn plan(
@@ -44,7 +45,7 @@ impl Queue {
             selected.into_iter().zip(ids.iter().map(|id| by_task.get(id).copied())).collect();
         if discards {
             // Later work may build on earlier work.
-            selected.sort_on(|(_, entry)| Reverse(entry.and_then(|it| it.standing.rank)));
+            selected.sort_on(|(_, entry)| Reverse(entry.and_then(|it| it.git.branch.rank)));
         }
         let mut plan = MergePlan { caller: options.caller.clone(), ..MergePlan::default() };
         plan.report.warnings = self.name_warnings(selection).await?;
@@ -117,11 +118,6 @@ impl Queue {
         Ok(first.unwrap_or(&task.id).into())
     }
 
-    pub(super) async fn is_working(&self, Entry { stored, .. }: &Entry) -> Result<bool, Error> {
-        Ok(!stored.task.has_ended()
-            || self.read(has_open_reply(stored.work.tree_id.clone())).await?)
-    }
-
     async fn merge_step(
         &self,
         one: &Selected,
@@ -143,9 +139,7 @@ impl Queue {
             };
         }
         let latest = self.task(&stored.tree.task_id).await?;
-        let is_sound =
-            |task: &Run| task.state() == Some(Status::Completed) && attention_of(task).is_none();
-        if self.is_working(entry).await? {
+        if entry.is_working() {
             return unfinished();
         } else if !stored.tree.is_committed {
             return refused(
@@ -154,6 +148,8 @@ impl Queue {
             );
         } else if stored.work.branch.is_none() {
             return refused("it has no changes", "there is nothing to do");
+        } else if let Some(error) = &entry.git.error {
+            return refused(&format!("its repository cannot be read: {error}"), "try again");
         } else if stored.tree.remote.is_some() && result.state != ResultState::Taken {
             return refused(
                 &format!("it ran in a clone on {}, which has no merge queue", stored.tree.host),
@@ -165,25 +161,52 @@ impl Queue {
             && matches!(result.state, ResultState::Discarded | ResultState::Deleted)
         {
             return refused("it was discarded", "name it to merge it anyway");
-        } else if !one.is_named && result.was_merged {
+        } else if !one.is_named && entry.has_left_merged_branch() {
             return refused(
                 "you may have taken it, and changed or reverted it",
                 "name it to merge it anyway",
             );
-        } else if !(one.is_named || is_sound(&latest) || result.state == ResultState::Merged) {
-            return refused("it needs attention", "name it to merge it anyway");
-        }
-        let base = stored.base_branch.clone();
-        let objection = in_repository(&stored.tree.repository, move |it| Ok(it.objection(&base)));
-        if let Some((why, advice)) =
-            objection.await.ok().flatten().filter(|_| self.is_here(&stored.tree))
+        } else if !(one.is_named
+            || latest.turn_outcome().is_good()
+            || result.state == ResultState::Merged)
         {
-            return refused(&why, advice);
+            return refused("it needs you", "name it to merge it anyway");
+        }
+        let base_branch = options.into.as_deref().map_or(&*stored.base_branch, base_branch);
+        let is_moved = base_branch != stored.base_branch;
+        if is_moved && entry.is_held() && !entry.git.is_base_gone {
+            let why = format!("it is in {}", result.merged_branch);
+            return refused(&why, "discard it first, and then merge it with --into");
+        }
+        if let Some(substitute) = entry.git.destination.as_ref().filter(|it| it.is_substitute)
+            && !is_moved
+        {
+            let task = quoted(&stored.work.name);
+            let why = format!(
+                "its base {base_branch} is not a branch; `{}` merges it for another one",
+                substitute.merge(&task)
+            );
+            return refused(&why, "or merge it by hand");
+        }
+        if self.is_here(&stored.tree) {
+            let base = base_branch.to_owned();
+            match in_repository(&stored.tree.repository, move |it| Ok(it.objection(&base))).await {
+                Ok(None) => {}
+                Ok(Some((why, advice))) => return refused(&why, advice),
+                Err(error) => {
+                    return refused(
+                        &format!("its repository cannot be read: {error}"),
+                        "try again",
+                    );
+                }
+            }
         }
         let seen = [&stored.task, &latest].map(|task| task.grounds().attention).concat();
         let request = MergeRequest {
             has_new_check: options.check.is_some(),
             is_restored: matches!(result.state, ResultState::Discarded | ResultState::Deleted),
+            base_branch: base_branch.into(),
+            limit: limit_name(&stored.tree.repository, base_branch),
             ..stored.into()
         };
         self.queue_step(entry, request.accepting(seen), options).await
@@ -199,29 +222,41 @@ impl Queue {
         let unfinished =
             || refused("it is still waiting, running or being merged", "wait for it, or cancel it");
         let mut task_ids = vec![one.task.id.clone()];
-        let Some(entry @ Entry { stored, result, standing }) = entry else {
+        let Some(entry @ Entry { stored, result, git, .. }) = entry else {
             return if one.task.has_ended() {
                 Ok(Step::Discard { task_ids, branch: None })
             } else {
                 unfinished()
             };
         };
-        if result.state == ResultState::Merging || self.is_working(entry).await? {
+        if entry.is_working() {
             return unfinished();
         }
-        let (path, name) =
-            (&stored.tree.repository, stored.work.branch.clone().unwrap_or_default());
-        let checked_out = in_repository(path, move |it| Ok(it.checked_out(&name))).await;
-        if let Some(why) = checked_out.ok().flatten().filter(|_| standing.has_branch) {
-            return refused(&why, "then discard it");
+        if let Some(error) = &git.error {
+            // It may be in the merged branch, or have commits of the user.
+            return refused(&format!("its repository cannot be read: {error}"), "try again");
+        }
+        let path = &stored.tree.repository;
+        if git.branch.has_branch {
+            let name = stored.work.branch.clone().unwrap_or_default();
+            match in_repository(path, move |it| Ok(it.checked_out(&name))).await {
+                Ok(None) => {}
+                Ok(Some(why)) => return refused(&why, "then discard it"),
+                Err(error) => {
+                    return refused(
+                        &format!("its repository cannot be read: {error}"),
+                        "try again",
+                    );
+                }
+            }
         }
         let is_here = self.is_here(&stored.tree);
         let is_gone = stored.work.branch.is_none()
             || stored.is_discarded
             || stored.tree.remote.is_some() && !is_here
-            || is_here && !std::path::Path::new(path).exists();
+            || entry.location() == Location::Unknown(Obscurity::RepositoryGone);
         // A worker also deletes a branch that only its host has.
-        let is_elsewhere = !is_here && standing.state == ResultState::Unknown;
+        let is_elsewhere = entry.location() == Location::Unknown(Obscurity::OtherHost);
         if !is_gone && (is_elsewhere || entry.is_held() && result.state != ResultState::Taken) {
             let request =
                 MergeRequest { is_revert: true, accepted: Some(String::new()), ..stored.into() };
@@ -264,14 +299,19 @@ impl Queue {
         }
         let failed =
             entry.stored.last_merge.as_ref().filter(|it| it.state() != Some(Status::Completed));
-        Ok(Step::Queue { request, task, failed: failed.map(|last| last.id.clone()) })
+        let new_base = (request.base_branch != entry.stored.base_branch).then(|| NewBase {
+            work_id: entry.stored.work.tree_id.clone(),
+            branch: request.base_branch.clone(),
+        });
+        Ok(Step::Queue { request, task, failed: failed.map(|last| last.id.clone()), new_base })
     }
 }
 
 /// Warns if the same work goes back to an agent whose repairs have failed.
-fn repair_warning(Entry { stored, standing, result }: &Entry) -> Option<String> {
-    let has_failed = result.problem.is_some() && !result.was_merged && result.repairs > 0;
-    (has_failed && !standing.is_extended).then(|| {
+fn repair_warning(entry @ Entry { stored, git, result, .. }: &Entry) -> Option<String> {
+    let has_failed =
+        result.problem.is_some() && !entry.has_left_merged_branch() && result.repairs > 0;
+    (has_failed && !git.branch.is_extended).then(|| {
         let (name, repairs) = (&stored.work.name, plural(result.repairs, "repair"));
         format!("warning: {name} has had {repairs}; if this merge fails too, its agent runs again")
     })

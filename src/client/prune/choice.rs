@@ -11,7 +11,7 @@ use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
     Member, Needs, START, count_stored_members, ended_tasks, having_results, members_among, needs,
-    standing_in, unanswered,
+    standing_in,
 };
 
 impl Queue {
@@ -80,7 +80,7 @@ impl Queue {
     #[doc(hidden)]
     pub async fn spared(&self, pruning: &Pruning) -> Result<BTreeSet<String>, Error> {
         Ok(match pruning.statuses.is_empty() {
-            true => self.read(unanswered()).await?.into_iter().collect(),
+            true => self.awaiting_reply().await?.into_iter().collect(),
             false => BTreeSet::new(),
         })
     }
@@ -94,7 +94,7 @@ impl Queue {
         let has_all =
             selection.statuses.is_empty() || ends.all(|end| selection.statuses.contains(&end));
         Ok(match has_all && selection.words.is_none() {
-            true => self.read(unanswered()).await?.into_iter().collect(),
+            true => self.awaiting_reply().await?.into_iter().collect(),
             false => BTreeSet::new(),
         })
     }

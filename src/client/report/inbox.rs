@@ -1,15 +1,16 @@
-//! Turns a report into an inbox: git decides where a result is listed, and it stays until it is handled.
+//! Turns a report into an inbox: the state of a piece of work decides where it is listed, and it stays until it is handled.
 
 use std::collections::HashSet;
 
 use crate::client::Queue;
 use crate::client::merge::inbox::{Entry, Inbox};
 use crate::domain::merge::ResultState;
-use crate::domain::status::Status;
+use crate::domain::work::released::{Section, outlasts_period, section};
+use crate::domain::work::state::WorkState;
+use crate::domain::work::tally::WorkTally;
 use crate::error::Error;
-use crate::report::phrases::attention_of;
 use crate::store::Run;
-use crate::store::ops::{Section, retried_among, trees_with_open_replies, unanswered};
+use crate::store::ops::unanswered;
 
 /// The tasks whose place in a report does not follow from their status and their time.
 #[derive(Default)]
@@ -21,6 +22,8 @@ pub(in crate::client) struct Placement {
     /// Tasks from before the period, oldest first.
     pub attention: Vec<Run>,
     pub open: Vec<Run>,
+    /// The states of `open`, and of the period's done tasks that have a branch.
+    pub states: WorkTally,
 }
 
 impl Queue {
@@ -29,45 +32,38 @@ impl Queue {
         inbox: &Inbox,
         since: f64,
     ) -> Result<Placement, Error> {
-        let ids = inbox.entries.iter().map(|entry| entry.stored.task.id.clone());
-        let retried = self.read(retried_among(ids.collect())).await?;
-        let replied = self.read(trees_with_open_replies()).await?;
         let mut questions: HashSet<String> = self.read(unanswered()).await?.into_iter().collect();
         let mut placement = Placement::default();
-        for Entry { stored, result, standing } in &inbox.entries {
-            use ResultState::{Conflicting, Merged, Merging, NotImported, Open, Taken};
-            let (task, state) = (&stored.task, result.state);
-            // Repairs are reported under their task.
-            stored.repair_ids.iter().for_each(|id| _ = questions.remove(id));
-            let is_completed = task.state() == Some(Status::Completed);
-            let is_superseded = state != Merging && replied.contains(&stored.work.tree_id)
-                || !is_completed && standing.rank.is_none() && retried.contains(&task.id);
-            if !task.has_ended() || is_superseded || questions.contains(&task.id) {
+        for Entry { stored, piece, result, .. } in &inbox.entries {
+            // Its own state decides about its questions, including those of repairs.
+            for id in stored.task_ids.iter().chain([&piece.turn.id]) {
+                questions.remove(id);
+            }
+            if !stored.task.has_ended() {
                 continue;
             }
-            let is_cancelled = task.state() == Some(Status::Cancelled);
-            // A reply that fails after the merge needs attention, although the earlier turns are merged.
-            let is_failed_reply = !is_completed
-                && !is_cancelled
-                && !retried.contains(&task.id)
-                && stored.last_merge.as_ref().is_none_or(|it| it.created_at < task.created_at);
-            let section = match state {
-                _ if result.problem.is_some() => Section::Attention,
-                Merged if is_failed_reply => Section::Attention,
-                Merged | Merging => Section::Done,
-                Taken if is_completed || result.has_passed_merge => Section::Done,
-                Open | NotImported if is_cancelled => Section::Cancelled,
-                Open | NotImported if is_completed && attention_of(task).is_none() => Section::Done,
-                Open | NotImported | Conflicting => Section::Attention,
-                _ => continue,
-            };
+            // A reply may have failed before it got the worktree.
+            let is_later = piece.turn.has_ended() && piece.turn.created_at > stored.task.created_at;
+            let task = if is_later { &piece.turn } else { &stored.task };
+            if is_later {
+                placement.moved.push((stored.task.id.clone(), Section::Superseded));
+            }
+
+            let state = piece.decision.state;
             if task.updated_at >= Some(since) {
+                let section = section(&piece.facts, piece.decision);
                 placement.moved.push((task.id.clone(), section));
-                placement.merged += usize::from(state == Merged && section == Section::Done);
-            } else if section == Section::Attention {
-                placement.attention.push(task.clone());
-            } else if state != Taken {
-                placement.open.push(task.clone());
+                if section == Section::Done && state != WorkState::Done {
+                    placement.merged += usize::from(result.state == ResultState::Merged);
+                    placement.states.add(state, 1);
+                }
+            } else if outlasts_period(&piece.facts, piece.decision) {
+                if state == WorkState::NeedsYou {
+                    placement.attention.push(task.clone());
+                } else {
+                    placement.open.push(task.clone());
+                    placement.states.add(state, 1);
+                }
             }
         }
         let questions = self.tasks_by_id(questions.into_iter().collect()).await?;

@@ -16,7 +16,7 @@ impl Queue {
         &self,
         submitter: Option<&SubmitterFilter>,
     ) -> Result<(BatchOverview, usize), Error> {
-        let mut seen = self.overview_with_batches(0).await?;
+        let mut seen = self.overview_by_status(0).await?;
         let Some(submitter) = submitter else {
             return Ok((seen, usize::try_from(self.read(count_waiting()).await?).unwrap_or(0)));
         };

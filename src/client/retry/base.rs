@@ -4,11 +4,9 @@ use std::collections::HashSet;
 
 use crate::client::worktrees::{Origins, with_origin};
 use crate::client::{NewTask, Queue};
-use crate::domain::diagnosis::Diagnosis;
 use crate::domain::merge;
 use crate::domain::worktree::Origin;
 use crate::error::Error;
-use crate::store::Run;
 
 /// Returns the task's origin, and a copy of the task that starts from the tip of that branch. `None` for replies and tasks with
 /// a base task, which start from other work.
@@ -43,9 +41,4 @@ pub(super) async fn old_base_warning(task: &NewTask, origins: &mut Origins) -> O
     (tip != commit).then(|| format!(
         "warning: the retry starts from {commit:.7}, without the new commits of {name}; to include them, cancel it and retry with --update-base"
     ))
-}
-
-/// Whether the task's check has also failed without its work, as it will for a retry from the same commit.
-pub fn has_red_base(task: &Run) -> bool {
-    matches!(task.grounds().diagnosis, Some(Diagnosis::RedBase(_)))
 }

@@ -1,7 +1,7 @@
 //! Records the remote of a new task's repository, and stores its unpushed commits.
 
 use std::collections::{HashMap, HashSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::client::{NewTask, Queue};
 use crate::config::host_name;
@@ -153,10 +153,24 @@ impl Queue {
         if let Some(StoredResult { tree, work, base_branch, is_discarded: false, .. }) = result {
             let (checkout, url) = (tree.repository.clone(), source.url.clone());
             let find = move || {
-                let found = Repository::read(&checkout).ok()?.continuation(&base_branch, &work);
-                found.ok()?.zip(remote_named(&checkout, &url))
+                let found = Repository::read(&checkout)?.continuation(&base_branch, &work)?;
+                Ok::<_, WorktreeError>(
+                    found.and_then(|it| Some((it, remote_named(&checkout, &url)?))),
+                )
             };
-            if let Ok(Some((continuation, remote))) = off_thread(find).await {
+            let found = match off_thread(find).await.map_err(WorktreeError::from).flatten() {
+                Ok(found) => found,
+                Err(_) if !Path::new(&tree.repository).exists() => None,
+                // The user may have taken the work, and the agent would be paid to repeat it.
+                Err(error) => {
+                    let given =
+                        format!("queued, since {} cannot be read: {error}", tree.repository);
+                    return Err(
+                        InvalidArgument { what: "a reply", given, rule: "try again" }.into()
+                    );
+                }
+            };
+            if let Some((continuation, remote)) = found {
                 let head = continuation.head.clone();
                 self.send(tree.repository, head, remote, "push your commits first").await?;
                 source.continuation = Some(continuation);

@@ -5,6 +5,8 @@ use serde::Serialize;
 use crate::domain::erased::Sort;
 use crate::domain::tasks::status::Status;
 use crate::domain::text::notation::length_in_words;
+use crate::domain::work::state::WorkState;
+use crate::domain::work::tally::WorkTally;
 
 /// Tasks that were submitted together. Secrets in its description are masked.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -38,6 +40,10 @@ pub struct Batch {
     pub ended_at: Option<f64>,
     /// An estimate of the time until its end. There is none unless some tasks have ended and others are running.
     pub seconds_left: Option<f64>,
+    /// How many of its pieces of work have each state, without removed ones. [`Queue::tally_work`](crate::Queue::tally_work) sets it
+    /// for a batch of coding agents or worktrees.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub work: Option<WorkTally>,
 }
 
 /// The tasks of a batch by their status. Removed tasks still count.
@@ -58,6 +64,13 @@ pub struct BatchCounts {
     pub failed: usize,
     /// Those of the failed tasks whose agents are waiting for a reply.
     pub questions: usize,
+    /// Those of the failed tasks that were discarded.
+    pub discarded: usize,
+    /// Those of the failed tasks whose work has passed in a merge since, and how many of these are questions.
+    #[serde(skip)]
+    pub(crate) merged: usize,
+    #[serde(skip)]
+    pub(crate) merged_questions: usize,
     /// Cancelled.
     pub cancelled: usize,
     /// Expired before they started.
@@ -95,10 +108,32 @@ impl BatchCounts {
         found.map_or(Status::Completed, |(_, status)| status)
     }
 
-    fn problems(&self) -> [(usize, &'static str); 4] {
+    /// How many of the failed tasks the user has neither discarded nor merged. Questions are among them.
+    pub fn open_failures(&self) -> usize {
+        self.failed.saturating_sub(self.discarded + self.merged)
+    }
+
+    /// How many of those are questions.
+    pub(crate) fn open_questions(&self) -> usize {
+        self.questions.saturating_sub(self.merged_questions)
+    }
+
+    /// The status for people. Failures that the user has dealt with do not count.
+    fn status_in_words(&self) -> &'static str {
+        let open = BatchCounts { failed: self.open_failures(), ..*self };
+        match open.status() {
+            Status::Failed if self.open_questions() == open.failed => WorkState::NeedsYou.as_str(),
+            Status::Completed if self.discarded == self.total => WorkState::Dropped.as_str(),
+            status => status.as_str(),
+        }
+    }
+
+    fn problems(&self) -> [(usize, &'static str); 6] {
         [
-            (self.questions, "waiting for a reply"),
-            (self.failed.saturating_sub(self.questions), "failed"),
+            (self.merged, "merged"),
+            (self.open_questions(), "waiting for a reply"),
+            (self.open_failures().saturating_sub(self.open_questions()), "failed"),
+            (self.discarded, WorkState::Dropped.as_str()),
             (self.cancelled, "cancelled"),
             (self.skipped, "skipped"),
         ]
@@ -116,8 +151,7 @@ impl BatchCounts {
     }
 
     fn attention_in_words(&self) -> Option<String> {
-        let verb = if self.attention == 1 { "needs" } else { "need" };
-        (self.attention > 0).then(|| format!("{} {verb} attention", self.attention))
+        (self.attention > 0).then(|| WorkState::NeedsYou.counted(self.attention))
     }
 }
 
@@ -131,12 +165,25 @@ impl Batch {
         self.counts.status()
     }
 
-    /// The status for people. It is `question` if all its failed tasks are waiting for a reply.
+    /// The status for people: the state of its [work](Batch::work), or else the worst outcome that the user has not dealt with.
     pub fn status_in_words(&self) -> &'static str {
-        match self.status() {
-            Status::Failed if self.counts.questions == self.counts.failed => "question",
-            status => status.as_str(),
+        match &self.work {
+            Some(work) => work.state().as_str(),
+            None => self.counts.status_in_words(),
         }
+    }
+
+    /// Such as `2 ready, 1 needs you`, or for plain commands `58 completed, 2 failed`.
+    pub fn outcomes(&self) -> String {
+        self.work_in_words().map_or_else(|| self.counts.outcomes(), |parts| parts.join(", "))
+    }
+
+    fn work_in_words(&self) -> Option<Vec<String>> {
+        let work = self.work.as_ref()?;
+        let removed = self.counts.total.saturating_sub(work.total());
+        let mut parts = work.in_words();
+        parts.extend(counted([(removed, "removed")].into_iter()));
+        Some(parts)
     }
 
     /// Whether all of its tasks have ended.
@@ -148,8 +195,14 @@ impl Batch {
     pub fn progress(&self) -> String {
         let counts = &self.counts;
         let mut parts = vec![format!("{}/{}", counts.ended(), counts.total)];
-        parts.extend(counted([(counts.running, "running")].into_iter().chain(counts.problems())));
-        parts.extend(counts.attention_in_words());
+        if let Some(work) = self.work_in_words() {
+            parts.extend(work);
+        } else {
+            parts.extend(counted(
+                [(counts.running, "running")].into_iter().chain(counts.problems()),
+            ));
+            parts.extend(counts.attention_in_words());
+        }
         parts.extend(self.is_halted.then(|| "halted".to_owned()));
         parts.extend(self.is_paused.then(|| "paused".to_owned()));
         let left = self.seconds_left.map(|seconds| length_in_words(seconds.max(1.0)));

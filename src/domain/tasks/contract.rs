@@ -232,6 +232,15 @@ pub(crate) fn command_line(argv: &[String]) -> String {
     }
 }
 
+/// Why a check did not start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StartFailure {
+    /// Its own program is not in `PATH`.
+    UnknownProgram,
+    /// A script of the project is missing, or a tool that the check calls.
+    Other,
+}
+
 impl Check {
     /// The quoted command for a message, without secrets.
     pub(crate) fn name(&self) -> String {
@@ -239,9 +248,8 @@ impl Check {
         format!("\"{}\"", cut(&line.split_whitespace().collect::<Vec<_>>().join(" "), MAX_NAME))
     }
 
-    /// If this failure shows that the check did not start, how many runs of an agent it is worth. An agent can repair a script
-    /// of the project, but cannot install a program.
-    pub(crate) fn max_runs(&self, end: &CommandEnd, output: &str) -> Option<u32> {
+    /// Tells whether this failure shows that the check did not start.
+    pub(crate) fn start_failure(&self, end: &CommandEnd, output: &str) -> Option<StartFailure> {
         let is_unknown = |program: &str| {
             let said = ["not found", "command not found"].map(|end| format!(": {program}: {end}"));
             !program.contains('/')
@@ -255,7 +263,11 @@ impl Check {
                 .take(12)
                 .any(|line| NOT_INSTALLED.iter().any(|sign| line.contains(sign)));
         is_unstarted.then(|| {
-            if command_line(&self.argv).split(' ').next().is_some_and(is_unknown) { 1 } else { 2 }
+            if command_line(&self.argv).split(' ').next().is_some_and(is_unknown) {
+                StartFailure::UnknownProgram
+            } else {
+                StartFailure::Other
+            }
         })
     }
 

@@ -1,4 +1,4 @@
-//! What the runner has found out by running a failed check again, and how often an agent is paid for each cause.
+//! What the runner has found out by running a failed check again.
 
 use serde::{Deserialize, Serialize};
 
@@ -63,26 +63,6 @@ impl Diagnosis {
             Diagnosis::Missing { packages, has_setup: false, .. } => format!(
                 "its tree lacks the new dependency {packages}; install it with `leasehold merge TASK --setup CMD`"
             ),
-        }
-    }
-
-    /// How many attempts of an agent may end with this cause. `None` leaves that to its retry policy.
-    pub fn max_runs(
-        &self,
-        progress: Option<CheckProgress>,
-        has_max_failures: bool,
-        may_download: bool,
-    ) -> Option<usize> {
-        match self {
-            Diagnosis::Flaky | Diagnosis::WithoutCi => None,
-            // The check states the task's goal, and the agent is getting somewhere.
-            Diagnosis::RedBase(_) if progress == Some(CheckProgress::Made) => None,
-            // Its task may be to mend the base.
-            Diagnosis::RedBase(_) => (!has_max_failures).then_some(2),
-            Diagnosis::Server(_) => Some(1),
-            // It may have misspelled the package, or can install it by itself.
-            Diagnosis::Missing { has_setup, .. } if *has_setup || may_download => Some(2),
-            Diagnosis::Missing { .. } => Some(1),
         }
     }
 }

@@ -198,11 +198,23 @@ impl Ending {
     #[must_use]
     pub(crate) fn needing_attention(mut self, reasons: impl IntoIterator<Item = String>) -> Ending {
         let attention: Vec<String> = reasons.into_iter().map(|it| storable(&it)).collect();
-        if self.status == Status::Completed && !attention.is_empty() {
-            self.reason.summary = format!("{ATTENTION}{}", attention.join("; "));
-            self.reason.set_grounds(&Grounds { attention, ..self.reason.grounds() });
+        if !attention.is_empty() {
+            self.warn(Grounds { attention, ..self.reason.grounds() });
         }
         self
+    }
+
+    /// Notes that a successful reply has changed no file.
+    pub(crate) fn note_unchanged(&mut self) {
+        self.warn(Grounds { changed_nothing: true, ..self.reason.grounds() });
+    }
+
+    fn warn(&mut self, grounds: Grounds) {
+        if let Some(warnings) = grounds.warnings().filter(|_| self.status == Status::Completed) {
+            // Earlier releases find such a task by this prefix.
+            self.reason.summary = format!("{ATTENTION}{warnings}");
+            self.reason.set_grounds(&grounds);
+        }
     }
 
     /// As [`Ending::needing_attention`], after the reasons that it already has.

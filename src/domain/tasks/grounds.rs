@@ -23,10 +23,16 @@ pub(crate) struct Grounds {
     /// Why a completed task needs attention. Nothing looks inside an item.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub attention: Vec<String>,
+    /// Whether it is a reply that has changed no file. That is no doubt about the earlier result.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub changed_nothing: bool,
     /// How it has missed its completion contract.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unmet: Option<Unmet>,
-    /// Whether it is not retried, because its check does not start.
+    /// Whether its agent is not paid for another attempt, whatever its retry policy.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_final: bool,
+    /// Whether that is because its check does not start.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_hopeless: bool,
     /// What more runs of its check have shown.
@@ -141,6 +147,14 @@ pub(crate) enum StartFault {
 }
 
 impl Grounds {
+    /// Everything that the user should hear about a completed task, in one line.
+    pub fn warnings(&self) -> Option<String> {
+        let unchanged = self.changed_nothing.then_some("the reply changed nothing");
+        let all =
+            Vec::from_iter(unchanged.into_iter().chain(self.attention.iter().map(|it| &**it)));
+        (!all.is_empty()).then(|| all.join("; "))
+    }
+
     /// Follows the words of `unmet`.
     pub fn advice(&self) -> String {
         match &self.diagnosis {

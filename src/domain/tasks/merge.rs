@@ -10,11 +10,11 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use next::{Ended, Next, next_step};
 
-use super::diagnosis::Diagnosis;
 use crate::domain::compat::stored_text;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map};
 use crate::domain::text::words::plural;
+use crate::domain::work::ids::{CommitId, TaskId, WorkId};
 
 /// No custom kind can have this name. The capability of the option `merge` keeps it from older workers.
 pub(crate) const KIND: &str = "leasehold:merge";
@@ -121,27 +121,27 @@ pub(crate) fn limit_name(repository: &str, base_branch: &str) -> String {
 }
 
 /// The commits of a task and of the earlier tasks in its session.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Work {
     pub name: String,
-    pub tree_id: String,
-    pub task_id: String,
-    pub base: String,
-    pub head: String,
+    pub tree_id: WorkId,
+    pub task_id: TaskId,
+    pub base: CommitId,
+    pub head: CommitId,
     /// The versions before its replies and repairs, oldest first.
     pub earlier: Vec<Work>,
     pub branch: Option<String>,
     /// The last commit of the merged branch that held it. Later work may have changed the same lines, so after a squash only
     /// this commit shows that the user has it.
-    pub merged_tip: Option<String>,
+    pub merged_tip: Option<CommitId>,
     /// Only read for a merge.
     #[serde(skip)]
     pub description: Description,
 }
 
 /// What the commit of a result says.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Description {
     pub title: String,
     /// The subject that its agent has proposed.
@@ -282,15 +282,6 @@ pub struct TaskResult {
     pub problem: Option<String>,
     #[serde(skip)]
     pub(crate) has_revert: bool,
-    /// Whether it was in the merged branch, and the user may have taken it.
-    #[serde(skip)]
-    pub(crate) was_merged: bool,
-    /// Whether its latest merge has succeeded, and the merged branch or the base has the work.
-    #[serde(skip)]
-    pub(crate) has_passed_merge: bool,
-    /// What more runs of a check have shown in its latest merge.
-    #[serde(skip)]
-    pub(crate) diagnosis: Option<Diagnosis>,
 }
 
 impl TaskResult {

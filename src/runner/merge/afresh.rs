@@ -24,8 +24,8 @@ impl Merge<'_> {
         ));
         let (repository, checks) = (Repository::of(self.tree)?, &self.wanted.checks);
         let target = repository.target(&request.base_branch)?;
-        let mut omitted =
-            Omitted { keys: repository.picked(&target), checks: candidate.unchecked.clone() };
+        let picked = repository.picked(&target)?.iter().map(ToString::to_string).collect();
+        let mut omitted = Omitted { keys: picked, checks: candidate.unchecked.clone() };
         let own = checks.iter().position(|check| check.of.task_ids.contains(&request.task));
         let mut runs = Runs::new();
         self.tree.record.warnings.clear();
@@ -124,5 +124,5 @@ fn due_checks(
         true => own,
         false => checks.iter().position(|check| check.of.task_ids.contains(id)),
     };
-    steps.iter().filter_map(|step| check_of(&step.work.as_ref()?.task_id)).collect()
+    steps.iter().filter_map(|step| check_of(&step.work.as_ref()?.task_id.to_string())).collect()
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use indexmap::IndexMap;
-use leasehold::client::BatchTask;
+use leasehold::client::{BatchTask, WorkTally};
 use leasehold::types::{Batch, BatchCounts};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -65,6 +65,9 @@ pub(crate) struct ShownBatch {
     /// The names of the parameters.
     pub columns: Vec<String>,
     pub counts: Counts,
+    /// For a batch of coding agents or worktrees, how many of its pieces of work have each state. A change omits it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<WorkTally>,
     /// Such as `34/60 · 4 running · 2 failed`.
     pub progress: String,
     /// An estimate. null unless some tasks have ended and others are running.
@@ -102,12 +105,14 @@ impl From<Batch> for ShownBatch {
             cancelled,
             skipped,
             questions,
+            discarded,
             ..
         } = batch.counts;
         ShownBatch {
             status: batch.status().as_str(),
             status_in_words: batch.status_in_words(),
             progress: batch.progress(),
+            work: batch.work,
             id: batch.id,
             name: batch.name,
             submitter: batch.submitter,
@@ -122,6 +127,7 @@ impl From<Batch> for ShownBatch {
                 attention,
                 failed,
                 questions,
+                discarded,
                 cancelled,
                 skipped,
             },
@@ -154,6 +160,8 @@ pub(crate) struct Counts {
     pub failed: usize,
     /// Those of the failed tasks that are waiting for a reply.
     pub questions: usize,
+    /// Those of the failed tasks that were discarded.
+    pub discarded: usize,
     pub cancelled: usize,
     pub skipped: usize,
 }

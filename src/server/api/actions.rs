@@ -153,7 +153,7 @@ pub(super) async fn retry_batch(input: Input<Nothing, RetryForm>) -> Answer<Show
 }
 
 pub(super) async fn merge(input: Input<Nothing, MergeForm>) -> Answer<Merges> {
-    input.web.decide(Decision::Merge, &input.name, input.body.env).await
+    input.web.decide(Decision::Merge, &input.name, input.body).await
 }
 
 pub(super) async fn merge_batch(input: Input<Nothing, MergeForm>) -> Answer<Merges> {
@@ -161,7 +161,7 @@ pub(super) async fn merge_batch(input: Input<Nothing, MergeForm>) -> Answer<Merg
 }
 
 pub(super) async fn discard(input: Input<Nothing, MergeForm>) -> Answer<Merges> {
-    input.web.decide(Decision::Discard, &input.name, input.body.env).await
+    input.web.decide(Decision::Discard, &input.name, input.body).await
 }
 
 pub(super) async fn discard_batch(input: Input<Nothing, MergeForm>) -> Answer<Merges> {

@@ -33,7 +33,11 @@ pub(super) struct BatchesQuery {
 
 pub(super) async fn batches(input: Input<BatchesQuery, Nothing>) -> Answer<Vec<ShownBatch>> {
     let limit = input.query.limit.map_or(100, Within::count);
-    Ok(input.web.queue.batches(None, limit).await?.into_iter().map(ShownBatch::from).collect())
+    let mut shown = Vec::new();
+    for batch in input.web.queue.batches(None, limit).await? {
+        shown.push(input.web.tallied(batch).await?.into());
+    }
+    Ok(shown)
 }
 
 pub(super) async fn batch(input: Input<TaskQuery, Nothing>) -> Answer<ShownBatch> {

@@ -20,7 +20,9 @@ use crate::server::problem::{Answer, Problem};
 use crate::view::merges;
 use crate::view::reasons::{LockLooks, needs_of, reasons};
 use crate::view::tasks::Labels;
+use crate::view::work::explain_end;
 use crate::view::worktrees::worktrees_of;
+use leasehold::domain::words::short_id;
 
 /// The most tasks of one answer.
 const MOST: u32 = 1000;
@@ -34,7 +36,7 @@ impl Web {
     /// Describes tasks, each with the reason why it is waiting.
     pub(crate) async fn shown(&self, tasks: &[Run]) -> Answer<Vec<Task>> {
         let reasons = self.reasons(tasks).await?;
-        let labels = Labels::of(&self.queue, tasks).await?;
+        let labels = Labels::of(&self.impatient(), tasks).await?;
         let trees = worktrees_of(&self.queue, tasks).await?;
         let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
         let mut places = self.queue.batch_places(ids.clone()).await?;
@@ -42,7 +44,8 @@ impl Web {
         let shown = |(task, reason): (&Run, _)| Task {
             batch: places.remove(&task.id).map(BatchPlace::from),
             results: results.remove(&task.id).unwrap_or_default(),
-            ..Task::of(task, labels.summary(task), reason).with_worktree(task, trees.get(&task.id))
+            ..Task::of(task, labels.summary(task), labels.work(task), reason)
+                .with_worktree(task, trees.get(&task.id))
         };
         Ok(tasks.iter().zip(reasons).map(shown).collect())
     }
@@ -63,6 +66,10 @@ impl Web {
     pub(crate) async fn why(&self, task: &Run) -> Answer<Vec<Checked>> {
         let mut found = self.queue.why(&task.id).await?;
         found.extend(LockLooks::new(self.locks.clone()).of(&needs_of(task)));
+        if task.has_ended() {
+            let work = self.impatient().work_state(task).await?;
+            explain_end(&mut found, task, &work, &short_id(&work.task));
+        }
         found.extend(self.task_result(task).await?.as_ref().map(merges::finding));
         Ok(found)
     }
@@ -191,7 +198,8 @@ impl Web {
 
     pub(crate) async fn described(&self, detail: &TaskDetail) -> Answer<WholeTask> {
         let reason = self.reasons(std::slice::from_ref(&detail.task)).await?.pop().flatten();
-        let mut whole = WholeTask::of(detail, reason);
+        let mut whole =
+            WholeTask::of(detail, self.impatient().work_state(&detail.task).await?, reason);
         whole.task.results.clone_from(&detail.results);
         Ok(whole)
     }
@@ -227,7 +235,8 @@ pub(super) async fn why(input: Input<Nothing, Nothing>) -> Answer<Vec<Finding>> 
     let (counts, findings) = match input.web.queue.lookup(&input.name).await? {
         Found::Task(task) => (None, input.web.why(&task).await?),
         Found::Batch(batch) => {
-            let what = format!("{} is a batch: {}", batch.name, batch.counts.outcomes());
+            let batch = input.web.tallied(*batch).await?;
+            let what = format!("{} is a batch: {}", batch.name, batch.outcomes());
             (
                 Some(Finding { check: "batch", blocks: false, what }),
                 input.web.why_batch(&batch).await?,

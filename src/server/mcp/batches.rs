@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leasehold::domain::status::Status;
+use leasehold::internal::waits::WaitOutcome;
 use leasehold::types::Batch;
 use rmcp::model::{CallToolResult, ContentBlock, Tool, ToolAnnotations};
 use serde_json::Value;
@@ -120,7 +121,8 @@ impl Mcp {
             text += &lack_in(&self.web.why_batch(&batch).await?);
         }
         let content = vec![ContentBlock::text(text)];
-        Ok(match status.is_terminal() && status != Status::Completed {
+        let outcome = WaitOutcome { status: Some(status), process_code: None };
+        Ok(match status.is_terminal() && !outcome.is_success() {
             true => CallToolResult::error(content),
             false => CallToolResult::success(content),
         })
@@ -132,28 +134,16 @@ impl Mcp {
         Ok(self.summary(batch, &shown).await? + &findings(&found) + &lack_in(&found))
     }
 
-    /// The counts, and the first tasks that failed or need attention.
+    /// The counts, and the first tasks that need their user.
     async fn summary(&self, batch: &Batch, shown: &ShownBatch) -> Told {
         let mut text = batch_line(shown);
-        let failed = [Status::Failed, Status::TimedOut];
-        let failures = self
-            .web
-            .batch_page(std::slice::from_ref(batch), &failed, None, None, MAX_FAILURES)
-            .await?
-            .tasks;
-        for task in &failures {
+        let (listed, total) = self.web.needing_user(batch, MAX_FAILURES).await?;
+        for task in &listed {
             let _ = write!(text, "\n{:.600}", harmless(&line(task)));
         }
-        let more = batch.counts.failed.saturating_sub(failures.len());
+        let more = total.saturating_sub(listed.len());
         if more > 0 {
-            let _ = write!(text, "\n[and {more} more failures: call list with batch and status]");
-        }
-        let flagged =
-            self.web.queue.batch_attention(batch).await?.into_iter().take(MAX_FAILURES as usize);
-        let flagged =
-            self.web.queue.tasks_by_id(flagged.map(|task| task.task_id).collect()).await?;
-        for task in self.web.shown(&flagged).await? {
-            let _ = write!(text, "\n{:.600}", harmless(&line(&task)));
+            let _ = write!(text, "\n[and {more} more: call list with batch]");
         }
         Ok(text)
     }

@@ -68,7 +68,10 @@ impl Mcp {
                 Found::Task(run) => {
                     json!(self.web.whole_task(&run).await.map_err(internal)?).to_string()
                 }
-                Found::Batch(batch) => json!(ShownBatch::from(*batch)).to_string(),
+                Found::Batch(batch) => {
+                    json!(ShownBatch::from(self.web.tallied(*batch).await.map_err(internal)?))
+                        .to_string()
+                }
             };
             let media = if is_log { "text/plain" } else { "application/json" };
             return Ok(ResourceContents::text(text, uri).with_mime_type(media));

@@ -8,6 +8,7 @@ use std::collections::HashMap;
 use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::BatchTask;
+use leasehold::client::WorkState;
 use leasehold::domain::batch::{Batch, BatchCounts};
 use leasehold::domain::results::{ResultColumn, text_of};
 use leasehold::domain::status::Status;
@@ -19,8 +20,8 @@ use results::{Results, View};
 use super::post::Fields;
 use super::selecting::{self, Action};
 use super::{
-    Page, Reader, answer, button, button_unless, graph, length, mark, moment, refusal, see_other,
-    state_of, task_mark, words,
+    Page, Reader, answer, button, button_unless, graph, labelled_mark, length, look_of_state,
+    moment, refusal, see_other, state_of, task_mark, words,
 };
 use crate::server::access::Scope;
 use crate::server::answers::{Task, Time};
@@ -32,7 +33,7 @@ use crate::view::results::rounded;
 
 const PAGE: u32 = 50;
 const MAX_LISTED: u32 = 100;
-const MAX_FLAGGED: usize = 5;
+const MAX_FLAGGED: u32 = 5;
 /// A longer value is cut in the table, in characters. The task's page has all of it.
 const MAX_VALUE: usize = 120;
 
@@ -81,6 +82,9 @@ impl Tab {
     }
 
     fn title(&self, counts: &BatchCounts) -> &'static str {
+        if self.statuses.contains(&Status::Failed) && counts.open_failures() < counts.failed {
+            return "Not completed";
+        }
         match counts.questions {
             count if count == 0 || !self.statuses.contains(&Status::Failed) => self.title,
             count if count == counts.failed => "Questions",
@@ -95,7 +99,10 @@ impl Tab {
 
 pub(super) async fn list(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |_| {
-        let batches = web.queue.batches(None, MAX_LISTED + 1).await?;
+        let mut batches = Vec::new();
+        for batch in web.queue.batches(None, MAX_LISTED + 1).await? {
+            batches.push(web.tallied(batch).await?);
+        }
         let main = html! {
             h1 { "Batches" }
             section.card data-part="batches" {
@@ -117,12 +124,12 @@ pub(super) async fn list(web: Data<Web>, request: HttpRequest) -> HttpResponse {
 pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Markup {
     html! {
         div.batch {
-            (mark(batch.status_in_words()))
+            (labelled_mark(look_of_batch(batch), words(batch.status_in_words())))
             div.what {
                 a href={ "/batches/" (batch.id) } { b { (harmless(&batch.name)) } } " "
                 code.soft { (harmless(&shortened(&batch.description, MAX_VALUE))) }
             }
-            (bar(&batch.counts))
+            (bar(batch))
             small.num {
                 (batch.progress())
                 @if let Some(at) = batch.ended_at { " · ended " (moment(Time::of(at), at)) }
@@ -132,18 +139,46 @@ pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Markup {
     }
 }
 
-fn bar(counts: &BatchCounts) -> Markup {
-    let parts = [
-        ("good", counts.completed),
-        ("bad", counts.failed.saturating_sub(counts.questions)),
-        ("asks", counts.questions),
-        ("off", counts.cancelled + counts.skipped),
-        ("run", counts.running),
-    ];
+/// The status whose colour and sign a batch has.
+fn look_of_batch(batch: &Batch) -> &'static str {
+    let counts = &batch.counts;
+    match (&batch.work, batch.status()) {
+        (Some(work), _) => look_of_state(work.state()),
+        (None, Status::Failed) if counts.open_failures() > counts.questions => "failed",
+        (None, Status::Failed) if counts.open_failures() > 0 => "question",
+        (None, Status::Failed) if counts.discarded == counts.total => "cancelled",
+        (None, Status::Failed) => batch.status_in_words(),
+        (None, status) => status.as_str(),
+    }
+}
+
+fn bar(batch: &Batch) -> Markup {
+    use WorkState::{Done, Dropped, NeedsYou, Ready, Running, Taken, Unknown};
+    let counts = &batch.counts;
+    let [good, bad, asks, off, run] = match &batch.work {
+        Some(work) => {
+            let sum = |states: &[WorkState]| states.iter().map(|it| work.count(*it)).sum();
+            [
+                sum(&[Ready, Taken, Done]),
+                0,
+                sum(&[NeedsYou]),
+                sum(&[Dropped, Unknown]),
+                sum(&[Running]),
+            ]
+        }
+        None => [
+            counts.completed,
+            counts.open_failures().saturating_sub(counts.questions),
+            counts.questions,
+            counts.cancelled + counts.skipped + counts.discarded,
+            counts.running,
+        ],
+    };
+    let parts = [("good", good), ("bad", bad), ("asks", asks), ("off", off), ("run", run)];
     let starts = parts.iter().scan(0, |end, (_, count)| Some(std::mem::replace(end, *end + count)));
     html! {
         svg.progress viewBox={ "0 0 " (counts.total.max(1)) " 1" } preserveAspectRatio="none" role="progressbar" aria-label="Ended tasks"
-            aria-valuemin="0" aria-valuemax=(counts.total) aria-valuenow=(counts.ended()) aria-valuetext=(counts.outcomes()) {
+            aria-valuemin="0" aria-valuemax=(counts.total) aria-valuenow=(counts.ended()) aria-valuetext=(batch.outcomes()) {
             @for ((class, count), start) in parts.iter().zip(starts) { rect class=(class) x=(start) width=(count) height="1" {} }
         }
     }
@@ -161,7 +196,8 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
     }
     let web = web.abridged();
     answer(&web, &request, async |reader| {
-        let (batch, query) = (batch?, Fields::parse(request.query_string())?);
+        let batch = web.tallied(batch?).await?;
+        let query = Fields::parse(request.query_string())?;
         let after = query.get("after").map_or(Ok(0), str::parse);
         let after = after.map_err(|_| Problem::invalid("invalid `after`: give a task's number"))?;
         let tab = Tab::of(&query)?;
@@ -201,11 +237,15 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
 }
 
 fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &Reader) -> Markup {
-    let (counts, status) = (&batch.counts, batch.status_in_words());
+    let counts = &batch.counts;
+    let status = words(batch.status_in_words());
+    let look = look_of_batch(batch);
+    let has_failures = counts.open_failures() > counts.questions
+        && batch.work.as_ref().is_none_or(|work| work.count(WorkState::NeedsYou) > 0);
     html! {
         div.head data-part="head" {
             div {
-                h1 { (harmless(&batch.name)) span.pill.{ "is-" (status) } { (mark(status)) (words(status)) } }
+                h1 { (harmless(&batch.name)) span.pill.{ "is-" (look) } { (labelled_mark(look, status)) (status) } }
                 details #command { summary { code { (harmless(&batch.description)) } } }
                 (refusal("Merge", no_merge))
             }
@@ -217,7 +257,7 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
                     @if batch.is_paused { (button("Resume", &format!("/batches/{}/resume", batch.id), None)) }
                     @else if counts.waiting > 0 { (button("Pause", &format!("/batches/{}/pause", batch.id), None)) }
                     @if has_branches { (button_unless("Merge", &format!("/batches/{}/merge", batch.id), Some("Merge all its branches?"), no_merge)) }
-                    @if counts.failed > counts.questions || batch.is_halted { (Action::Retry.button("Retry failures")) }
+                    @if has_failures || batch.is_halted { (Action::Retry.button("Retry failures")) }
                     @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
                     @else { (Action::Cancel.button("Cancel the rest")) }
                 }
@@ -225,7 +265,7 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
         }
         section.card.summary data-part="progress" {
             p.num { (batch.progress()) }
-            (bar(counts))
+            (bar(batch))
             p.soft {
                 "Submitted " (moment(Time::of(batch.created_at), batch.created_at))
                 @if let Some(by) = &batch.submitter { " by " (super::submitter_link(by)) }
@@ -237,16 +277,21 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
     }
 }
 
-/// The first completed tasks that need attention.
+/// The first pieces of work that need their user, or the first plain commands with a warning.
 async fn attention(web: &Web, batch: &Batch, reader: &Reader) -> Answer<Markup> {
-    let places = web.queue.batch_attention(batch).await?;
-    let ids = places.iter().take(MAX_FLAGGED).map(|place| place.task_id.clone()).collect();
-    let runs = web.queue.tasks_by_id(ids).await?;
-    let (tasks, no_retry) = (web.shown(&runs).await?, web.retry_refusals(&runs).await);
+    let (tasks, total) = if batch.work.is_some() {
+        web.needing_user(batch, MAX_FLAGGED).await?
+    } else {
+        let places = web.queue.batch_attention(batch).await?;
+        let ids = places.iter().take(MAX_FLAGGED as usize).map(|place| place.task_id.clone());
+        (web.shown(&web.queue.tasks_by_id(ids.collect()).await?).await?, places.len())
+    };
+    let runs = web.queue.tasks_by_id(tasks.iter().map(|task| task.id.clone()).collect()).await?;
+    let no_retry = web.retry_refusals(&runs).await;
     Ok(html! {
-        section.card data-part="attention" aria-label="Needs attention" hidden[tasks.is_empty()] {
+        section.card data-part="attention" aria-label="Needs you" hidden[tasks.is_empty()] {
             @for task in &tasks { (super::row(task, None, None, no_retry.get(&task.id), reader)) }
-            @if places.len() > MAX_FLAGGED { p.note.soft { "and " (places.len() - MAX_FLAGGED) " more that need attention" } }
+            @if total > tasks.len() { p.note.soft { "and " (total - tasks.len()) " more" } }
         }
     })
 }
@@ -301,8 +346,8 @@ fn row(
             @if let Some(task) = task {
                 th scope="row" { a href={ "/tasks/" (task.id) } { (name) } }
                 td {
-                    span.state { (task_mark(task)) (words(state_of(task))) }
-                    @if let Some(reason) = task.reason.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
+                    span.state { (task_mark(task)) (state_of(task)) }
+                    @if let Some(reason) = task.note.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
                     @if let Some(note) = note_on(place) { small title=[place.compared().is_inferred.then_some(INFERRED)] { (harmless(&note)) } }
                 }
             } @else {

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use crate::view::work::in_words;
 use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{Changes, ResultState, TaskDetail};
-use leasehold::domain::secret::masked;
+use leasehold::client::{WorkReason, WorkState, WorkSummary};
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::internal::{last_turn, range_of};
@@ -140,7 +141,7 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChang
                 @if let Some(result) = &whole.result {
                     dt { "State" }
                     dd {
-                        (harmless(&masked(&result.in_words())))
+                        (harmless(&in_words(&whole.task.work)))
                         @if let Some(repository) = tree.repository.as_ref().filter(|_| result.state == ResultState::Merged) { " · " a href=(merged_url(repository, &result.merged_branch)) { "review the merged branch" } }
                         @if let Some(id) = result.merge_task.as_ref().filter(|id| **id != detail.task.id) { " · " a href={ "/tasks/" (id) } { "details" } }
                     }
@@ -148,7 +149,7 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChang
                 dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }
                 @if let Some(repository) = &tree.repository { dt { "Repository" } dd { code { (harmless(repository)) } } }
                 @if let Some(import) = tree.import_command(detail) { dt { "Import" } dd { code.copy { (import) } " in your repository" } }
-                @if let Some(merge) = tree.merge_command(whole.result.as_ref()) { dt { "Merge" } dd { (copyable(&merge)) } }
+                @if let Some(command) = take_command(&whole.task.work) { dt { "Merge" } dd { (copyable(command)) } }
                 @if let Some(setup) = tree.setup_in_words() { dt { "Setup" } dd { code { (harmless(&setup)) } } }
                 @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }
                 @if let Some(kept) = tree.kept_in_words() {
@@ -183,4 +184,11 @@ pub(super) async fn files(detail: &TaskDetail, changes: &TaskChanges, view: &Vie
         command: format!("leasehold diff {}", detail.summary.short_id),
     };
     shown.render(view).await
+}
+
+/// The command that takes work that is ready. The bar has the buttons for any other.
+fn take_command(work: &WorkSummary) -> Option<&String> {
+    work.next
+        .first()
+        .filter(|_| work.state == WorkState::Ready && work.reason != WorkReason::NotImported)
 }

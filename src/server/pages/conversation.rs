@@ -1,10 +1,11 @@
 //! The turns of a conversation on the page of a task: each prompt, its answer, and the result of its check.
 
+use leasehold::client::WorkReason;
 use leasehold::client::{CheckResult, Turn};
 use leasehold::domain::describe::quoted;
 use maud::{Markup, html};
 
-use super::{mark, markdown, report, with_code, words};
+use super::{mark, markdown, with_code, words};
 use crate::server::answers::Task;
 use crate::view::harmless::{Terminal, harmless};
 use crate::view::times::short_time;
@@ -52,9 +53,15 @@ fn prompt(task: &Task, turn: &Turn) -> Markup {
 }
 
 fn answer(page: &Task, Turn { task, has_ended, .. }: &Turn) -> Markup {
-    let ([duration, cost, _], status) = (task.facts(), report::status_of(task));
+    let [duration, cost, _] = task.facts();
+    // A turn shows how it has ended itself. The heading has the state of the whole work.
+    let status = match task.work.reason {
+        _ if task.needs_reply() => "question",
+        WorkReason::Doubt => "attention",
+        _ => &task.status,
+    };
     let state = if task.needs_reply() { task.problem() } else { None };
-    let facts = [state.unwrap_or_else(|| words(status).into()), duration, cost];
+    let facts = [state.unwrap_or_else(|| words(&task.status).into()), duration, cost];
     let facts: Vec<String> = facts.into_iter().filter(|fact| !fact.is_empty()).collect();
     let is_explained = task.needs_reply() || task.check == Some(CheckResult::Failed);
     html! {

@@ -32,6 +32,7 @@ use actix_web::web::{self, Data, ServiceConfig};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::Queue;
 use leasehold::client::{Found, TaskFilter, TaskGroup};
+use leasehold::client::{Tone, WorkReason, WorkState, WorkSummary};
 use leasehold::domain::event::EventId;
 use leasehold::domain::words::plural;
 use leasehold::types::SubmitterFilter;
@@ -321,29 +322,68 @@ fn copyable(command: &str) -> Markup {
 
 /// The sign of a status. Its shape says the same as its colour.
 fn mark(status: &str) -> Markup {
-    html! { i class={ "mark " (mark_of(status)) } role="img" aria-label=(words(status)) {} }
+    labelled_mark(status, words(status))
 }
 
 fn task_mark(task: &Task) -> Markup {
-    mark(state_of(task))
+    labelled_mark(shown_status(task), &state_of(task))
 }
 
-/// The status, or the word that replaces it in a list.
-fn state_of(task: &Task) -> &str {
-    let is_asking =
-        task.agent_outcome.is_some_and(|outcome| outcome.needs_reply()) && !task.retried;
+fn work_mark(work: &WorkSummary) -> Markup {
+    labelled_mark(look_of(work), work.state.as_str())
+}
+
+fn labelled_mark(status: &str, label: &str) -> Markup {
+    html! { i class={ "mark " (mark_of(status)) } role="img" aria-label=(label) {} }
+}
+
+/// The status in words, or the state that replaces it.
+fn state_of(task: &Task) -> String {
     if task.interrupted {
-        "interrupted"
-    } else if is_asking {
-        "question"
+        "interrupted".into()
+    } else if task.shows_state || task.needs_attention {
+        task.work.state.to_string()
     } else {
-        shown_status(task)
+        words(&task.status).into()
     }
 }
 
-/// A green mark means that the work was done.
+/// The status whose colour and sign a task has. A green mark means that the work was done.
 fn shown_status(task: &Task) -> &str {
-    if task.needs_attention || task.interrupted { "attention" } else { &task.status }
+    if task.interrupted {
+        "attention"
+    } else if task.shows_state || task.needs_attention {
+        look_of(&task.work)
+    } else {
+        &task.status
+    }
+}
+
+/// The status that looks as the sign of this work does in a terminal.
+fn look_of(work: &WorkSummary) -> &'static str {
+    match work.mark() {
+        _ if matches!(work.reason, WorkReason::Question | WorkReason::Blocked) => "question",
+        _ if work.state == WorkState::Waiting => "queued",
+        (_, tone) => look_of_tone(tone),
+    }
+}
+
+fn look_of_tone(tone: Tone) -> &'static str {
+    match tone {
+        Tone::Good => "completed",
+        Tone::Bad => "failed",
+        Tone::Active => "running",
+        Tone::Warning => "attention",
+        _ => "cancelled",
+    }
+}
+
+/// The same for a state without its reason.
+fn look_of_state(state: WorkState) -> &'static str {
+    match state {
+        WorkState::Waiting => "queued",
+        state => look_of_tone(leasehold::internal::mark_of(state).1),
+    }
 }
 
 fn mark_of(status: &str) -> &'static str {
@@ -364,8 +404,7 @@ fn words(status: &str) -> &str {
         "waiting_dependency" => "waiting",
         "retry_wait" => "waiting to retry",
         "timed_out" => "timed out",
-        "attention" => "needs attention",
-        "question" => "needs a reply",
+        "attention" | "question" => WorkState::NeedsYou.as_str(),
         status => status,
     }
 }
@@ -398,7 +437,7 @@ fn row(
 ) -> Markup {
     let is_over = task.is_over();
     // The reason of a failure says more than its last line.
-    let last = task.reason.as_deref().filter(|_| !task.is_running()).or(last);
+    let last = task.note.as_deref().filter(|_| !task.is_running()).or(last);
     let last = if task.interrupted { Some(AFTER_INTERRUPTION) } else { last };
     let last = with_retried(task.retried, last.map(str::to_owned));
     let cost = task.total_cost.and_then(|cost| cost.in_words());

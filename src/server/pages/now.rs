@@ -60,14 +60,14 @@ struct Reason {
 }
 
 async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Problem> {
-    let all = web.queue.overview_with_batches(MOST_ENDED).await?;
+    let all = web.impatient().overview_with_batches(MOST_ENDED).await?;
     let seen = &all.tasks;
     let limits = web.limits().await?;
     let paused = web.queue.pauses().await?;
     let running = &seen.running[..seen.running.len().min(MOST_RUNNING)];
     let interrupted = &seen.interrupted[..seen.interrupted.len().min(MOST_RUNNING)];
     let labels = Labels::of(
-        &web.queue,
+        &web.impatient(),
         running
             .iter()
             .chain(interrupted)
@@ -89,7 +89,7 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
         let last = lines.get(&task.id).cloned().or_else(|| last_line(&slots, task));
         let change = worktrees.get(&task.id).and_then(|tree| left_by(task, tree));
         row(
-            &Task::of(task, labels.summary(task), None)
+            &Task::of(task, labels.summary(task), labels.work(task), None)
                 .with_worktree(task, worktrees.get(&task.id)),
             last.as_deref(),
             change,
@@ -167,8 +167,7 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
                     h2 { "Ended " span {
                         "newest first"
                         @for (group, count, words) in [
-                            (TaskGroup::Failed, all.failed_count - all.question_count, "failed without a retry or reply"),
-                            (TaskGroup::Failed, all.question_count, "with a question"),
+                            (TaskGroup::Failed, all.plain_failed_count, "failed without a retry"),
                             (TaskGroup::Attention, warned, "with a warning"),
                         ] {
                             @if count > 0 { " · " a href=(group_url(group)) { (number(count)) " " (words) } }
@@ -259,8 +258,8 @@ fn needs(
     html! {
         @match attention {
             Some(0) => {}
-            Some(count) => { a.bad href=(report::PATH) { (count) (if count == 1 { " needs" } else { " need" }) " attention" } ". " }
-            None => { a href=(report::PATH) { "The report" } " lists what needs attention. " }
+            Some(count) => { a.bad href=(report::PATH) { (count) (if count == 1 { " needs" } else { " need" }) " you" } ". " }
+            None => { a href=(report::PATH) { "The report" } " lists what needs you. " }
         }
         @for runs in missed.iter().take(MOST_NAMED) {
             strong {
@@ -269,7 +268,7 @@ fn needs(
         }
         @if missed.len() > MOST_NAMED { a href="/report?since=24h" { "More schedules missed runs" } ". " }
         @if !needs.is_empty() { strong { (harmless(&needs.join(" "))) } }
-        @else if attention == Some(0) && missed.is_empty() { "Nothing needs your attention." }
+        @else if attention == Some(0) && missed.is_empty() { "Nothing needs you." }
         @if let Some(later) = later { " " (harmless(&later)) }
     }
 }

@@ -3,7 +3,8 @@
 use actix_web::web::{Data, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{
-    Notice, NoticeSubject, Report, ReportCounts, ReportedTask, TaskGroup, Timeline,
+    HeldResult, Notice, NoticeSubject, Report, ReportCounts, ReportedTask, TaskGroup, Timeline,
+    WorkState,
 };
 use leasehold::domain::markdown::prose;
 use maud::{Markup, html};
@@ -11,7 +12,10 @@ use serde::Deserialize;
 
 use super::round::{self, Round};
 use super::timeline::timeline;
-use super::{Page, answer, counted, drafts, group_url, in_batches, mark, with_code};
+use super::{
+    Page, answer, counted, drafts, group_url, in_batches, labelled_mark, look_of_state, mark,
+    with_code, work_mark,
+};
 use crate::server::Web;
 use crate::server::api::Period;
 use crate::view::harmless::{cut, harmless, one_line};
@@ -59,8 +63,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
         }
     };
     let results =
-        |title: &str, tasks: &[ReportedTask], omitted: usize, batched: usize, url: &str| {
-            let tasks = report.unmerged(tasks);
+        |title: &str, tasks: &[&ReportedTask], omitted: usize, batched: usize, url: &str| {
             html! {
                 @if !tasks.is_empty() {
                     section {
@@ -84,7 +87,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
             div {
                 h1 { (headline) }
                 @if !usage.is_empty() { p.soft { (harmless(usage)) } }
-                @if report.attention_count() == 0 { p.soft { "Nothing needs your attention." } }
+                @if report.attention_count() == 0 { p.soft { "Nothing needs you." } }
                 (reminder)
                 p #reviewed {
                     "You have seen every result that is listed here. "
@@ -102,7 +105,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
         }
         @if report.attention_count() > 0 {
             section {
-                h2 { "Needs attention " span { (report.attention_count()) } }
+                h2 { "Needs you " span { (report.attention_count()) } }
                 div.card {
                     @for task in &report.attention { (result(task)) }
                     @for each in &notices { (notice(each)) }
@@ -113,13 +116,15 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
         (timeline(report, night))
         @for (index, branch) in report.merged_branches.iter().enumerate() {
             section id=[(index == 0).then_some("ready")] {
-                h2 { "Ready " span { (branch.task_ids.len()) } }
+                h2 { "Ready " span { (branch.results.len()) } }
                 div.card {
                     div.entry {
                         (mark(if branch.is_sound() { "completed" } else { "attention" }))
                         div { code.copy { (harmless(&branch.command())) } p.soft { (harmless(&branch.in_words())) " · " a href=(round::merged_url(&branch.repository, &branch.branch)) { "Review the merged branch" } } }
                     }
-                    @for task in report.tasks_of(branch) { (result(task)) }
+                    @for (held, task) in report.contents_of(branch) {
+                        @if let Some(task) = task { (result(task)) } @else { (held_result(held)) }
+                    }
                 }
             }
         }
@@ -128,18 +133,21 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
                 h2 { "Batches " span { (batches.len()) } }
                 div.card {
                     @for batch in batches {
-                        (entry(&batch.status, &format!("/batches/{}", batch.id), &batch.name, html! { p.soft { (harmless(&batch.in_words())) } }))
+                        (entry(if batch.status == "failed" && !batch.has_open_failures() { "completed" } else { &batch.status }, &format!("/batches/{}", batch.id), &batch.name, html! { p.soft { (harmless(&batch.in_words())) } }))
                     }
                 }
             }
         }
-        (results("Done", &report.done, report.omitted_done(), batched(|counts| counts.done), "/tasks?status=completed"))
-        (results("Still open", &report.still_open, report.omitted_open(), 0, "/tasks?status=completed"))
-        (results("Cancelled", &report.cancelled, report.omitted_cancelled(), batched(|counts| counts.cancelled), "/tasks?status=cancelled"))
-        @if unfinished > 0 {
+        @for group in report.result_groups() {
+            @let batched = if group.state == WorkState::Done { batched(|counts| counts.done) } else { 0 };
+            (results(group.title, &group.tasks, group.omitted, batched, "/tasks?status=completed"))
+        }
+        (results("Cancelled", &Vec::from_iter(&report.cancelled), report.omitted_cancelled(), batched(|counts| counts.cancelled), "/tasks?status=cancelled"))
+        @if unfinished > 0 || !report.unfinished_results().is_empty() {
             section {
                 h2 { "Not finished " span { (unfinished) (in_batches(unfinished_batched)) } }
                 div.card {
+                    @for task in report.unfinished_results() { (result(task)) }
                     @for task in &report.running {
                         (entry("running", &task_url(&task.id), &task.label, html! { p.soft { (task.in_words()) } }))
                     }
@@ -159,19 +167,23 @@ fn task_url(id: &str) -> String {
 }
 
 fn entry(status: &str, url: &str, label: &str, body: Markup) -> Markup {
-    html! { div.entry { (mark(status)) div { a href=(url) { b { (harmless(label)) } } (body) } } }
+    marked_entry(mark(status), url, label, body)
 }
 
-pub(super) fn status_of(task: &ReportedTask) -> &str {
-    if task.needs_reply() {
-        "question"
-    } else if task.status == "failed" && task.problem().is_none() {
-        // Its check has passed in a merge since.
-        "completed"
-    } else if task.status == "completed" && task.problem().is_some() {
-        "attention"
-    } else {
-        &task.status
+fn marked_entry(mark: Markup, url: &str, label: &str, body: Markup) -> Markup {
+    html! { div.entry { (mark) div { a href=(url) { b { (harmless(label)) } } (body) } } }
+}
+
+fn held_result(held: &HeldResult) -> Markup {
+    let words = html! { " " span.soft { (held.in_words()) } };
+    match held.state {
+        Some(state) => {
+            let mark = labelled_mark(look_of_state(state), state.as_str());
+            marked_entry(mark, &task_url(&held.task), &held.name, words)
+        }
+        None => {
+            html! { div.entry { (labelled_mark("cancelled", "not listed")) div { b { (harmless(&held.name)) } (words) } } }
+        }
     }
 }
 
@@ -194,7 +206,9 @@ pub(super) fn excerpt(answer: &str, is_question: bool) -> String {
 fn result(task: &ReportedTask) -> Markup {
     let facts: Vec<String> = task.facts().into_iter().filter(|fact| !fact.is_empty()).collect();
     let (output, mut problem) = (task.further_output(), task.problem());
-    let is_only_asking = task.needs_reply() && task.result.iter().all(|it| it.problem.is_none());
+    let is_only_asking = task.needs_reply()
+        && task.red_base.is_none()
+        && task.result.iter().all(|it| it.problem.is_none());
     let body = html! {
         @if let Some(title) = &task.title { " " (harmless(title)) }
         @if let Some(verb) = problem.take_if(|_| is_only_asking) { " " span.asks { (verb) } }
@@ -203,6 +217,9 @@ fn result(task: &ReportedTask) -> Markup {
         @if let Some(problem) = problem { p { (with_code(&problem)) } }
         @if !output.is_empty() { pre { (output.join("\n")) } }
         @if let Some(answer) = &task.answer { p.answer { (excerpt(answer, task.needs_reply())) } }
+        @for (command, condition) in task.advice().into_iter().filter(|(_, condition)| condition.is_some() || task.work.state == WorkState::Ready) {
+            p.soft { code.copy { (harmless(&command)) } @if let Some(words) = condition { " " (words) } }
+        }
         @if let Some(tree) = &task.worktree {
             p.soft {
                 @if let Some(branch) = tree.branch_in_words() { code { (harmless(branch)) } " " }
@@ -210,7 +227,7 @@ fn result(task: &ReportedTask) -> Markup {
             }
         }
     };
-    entry(status_of(task), &task_url(&task.id), &task.label, body)
+    marked_entry(work_mark(&task.work), &task_url(&task.id), &task.label, body)
 }
 
 fn notice(notice: &Notice) -> Markup {

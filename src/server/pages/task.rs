@@ -2,6 +2,7 @@
 
 use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
+use leasehold::client::WorkReason;
 use leasehold::client::{LinkedTask, TaskDetail, Turn};
 use leasehold::domain::limit;
 use leasehold::domain::reason::ReasonCode;
@@ -97,7 +98,7 @@ async fn main(
                 @if let Some(title) = &task.title {
                     p { (harmless(title)) @if let Some(cost) = task.total_cost.and_then(|cost| cost.in_words()) { span.soft { " · " (cost) } } }
                 }
-                @if let Some(reason) = task.reason.as_ref().filter(|_| !task.is_running() && !asks(task)) {
+                @if let Some(reason) = task.note.as_ref().filter(|_| !task.is_running() && !asks(task)) {
                     p.{ (if mark_of(&task.status) == "bad" { "problem" } else { "soft" }) } { (harmless(reason)) }
                 }
                 @if let Some(last) = turns.last().filter(|last| last.task.id != run.id) {
@@ -142,7 +143,10 @@ async fn result(
         _ => own,
     };
     let result = web.task_result(&detail.task).await?;
-    let whole = WholeTask { result, ..WholeTask::of(detail, None) };
+    let whole = WholeTask {
+        result,
+        ..WholeTask::of(detail, web.impatient().work_state(&detail.task).await?, None)
+    };
     let changes = changes::read(web, detail, view, reader).await?;
     Ok(html! {
         div.review {
@@ -158,15 +162,14 @@ async fn result(
 
 /// Its status is failed, but only because its agent has a question or is blocked.
 fn asks(task: &Task) -> bool {
-    task.agent_outcome.is_some_and(|outcome| outcome.needs_reply())
+    matches!(task.work.reason, WorkReason::Question | WorkReason::Blocked)
 }
 
 fn state(task: &Task, run: &Run) -> String {
     let is_parked = run.status_reason_code.as_deref() == Some(ReasonCode::PARKED.as_str());
     match (task.status.as_str(), task.seconds) {
         _ if task.interrupted => "interrupted".into(),
-        _ if asks(task) && !task.retried => words("question").into(),
-        _ if asks(task) => "answered".into(),
+        _ if task.shows_state && task.is_over() => task.work.state.to_string(),
         ("retry_wait", _) if is_parked => "parked".into(),
         ("running", Some(seconds)) => format!("running for {}", length(seconds)),
         (status, _) if task.is_over() && task.attempts > 1 => {

@@ -18,7 +18,7 @@ use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::{fit, fit_optional};
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
-use crate::store::fragments::{Condition, NEEDS_ATTENTION, NOT_DISCARDED};
+use crate::store::fragments::Condition;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_agent_runs, leasehold_tasks, schedule_runs};
 
@@ -209,20 +209,5 @@ pub fn list_partial_costs() -> impl Query<Output = Vec<AttemptCost>> {
             usd: None,
         };
         Ok(rows.into_iter().map(cost).collect())
-    })
-}
-
-/// Lists the ids of completed tasks that need attention and ended after `since`, the newest first.
-pub fn needing_attention(since: f64, limit: u32) -> impl Query<Output = Vec<String>> {
-    query("find the tasks that need attention", move |conn| {
-        use schedule_runs::dsl;
-        dsl::schedule_runs
-            .select(dsl::id)
-            .filter(NEEDS_ATTENTION)
-            .filter(dsl::updated_at.ge(since))
-            .filter(Condition(NOT_DISCARDED))
-            .order(dsl::updated_at.desc())
-            .limit(limit.into())
-            .load(conn)
     })
 }

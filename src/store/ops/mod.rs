@@ -67,7 +67,9 @@ mod unbatched;
 mod upcoming;
 mod usage;
 mod waking;
+mod warned;
 mod work_items;
+mod work_turns;
 mod workers;
 mod worktrees;
 
@@ -82,7 +84,7 @@ pub use crate::store::fragments::{Position, START};
 
 pub(crate) use accounts::{AccountWorks, next_probes};
 pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
-pub use agent_runs::{AgentResult, agent_result, list_partial_costs, needing_attention};
+pub use agent_runs::{AgentResult, agent_result, list_partial_costs};
 pub(crate) use announcements::{
     Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,
     next_announcement,
@@ -92,8 +94,8 @@ pub(crate) use batches::{
     AppendBatch, BatchName, BatchRow, BatchedTask, Common, EndBatch, ForgetBatches, HaltBatch,
     Member, PlacedBatch, SubmitBatch, batch_beginning_with, batch_members, batch_names,
     batch_notification, batches_named, count_stored_members, due_batches, find_batch_row,
-    member_ids, members_among, members_needing_attention, read_batch, recent_batches,
-    similar_batches,
+    member_ids, members_among, members_needing_attention, open_failures, read_batch,
+    recent_batches, similar_batches,
 };
 pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};
@@ -165,10 +167,10 @@ pub(crate) use questions::{unanswered, unanswered_since};
 pub(crate) use quotas::{RecordBill, RecordUsage, SetQuota, list_quotas};
 pub(crate) use removed_costs::list_removed_costs;
 pub(crate) use report::{
-    Ended, Section, Spent, SpentBy, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
+    Ended, Spent, SpentBy, TaskFacts, count_waiting, ended_since, spent_since, task_facts,
 };
 pub(crate) use results::{
-    Discard, Sequel, StoredResult, SubmitMerge, discarded, discarded_among, foundations,
+    Discard, NewBase, Sequel, StoredResult, SubmitMerge, discarded, discarded_among, foundations,
     last_merges, merged_members, merges_among, stored_results,
 };
 pub(crate) use retries::{
@@ -183,6 +185,7 @@ pub use schedules::{
 pub(crate) use selection::{outlines, tasks_named, tasks_with};
 pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
 pub(crate) use state_tokens::MarkTask;
+pub(crate) use steps::find_failed_step;
 pub use steps::{StepRecord, StoreSteps, list_steps};
 pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
@@ -206,7 +209,9 @@ pub(crate) use unbatched::{Unbatched, unbatched_ids};
 pub(crate) use upcoming::has_work_within;
 pub(crate) use usage::attempts_of;
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
+pub use warned::needing_attention;
 pub(crate) use work_items::{description_of, resumed_totals, turns_of, work_items};
+pub(crate) use work_turns::{StoredTurns, failed_work, recent_work, stored_turns};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
     list_reports, read_clock,

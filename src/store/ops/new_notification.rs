@@ -1,33 +1,20 @@
 //! Stores new notifications, and builds the document of a task that has ended.
 
-use super::tasks::{starts_of, stored_settings};
+use super::tasks::{find_task, starts_of, stored_settings};
 use super::work_items::work_items;
 use super::worktrees::worktrees_of;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::{EndedTask, LATER, TaskFacts, dedup_key, kind_for, task_ended};
 use crate::domain::settings::TaskSettings;
-use crate::domain::worktree::TARGET;
+use crate::domain::work::facts::{Facts, Location, Role, Unfinished};
+use crate::domain::worktree::{TARGET, Worktree};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on};
 use crate::store::fragments::Kept;
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
-use crate::store::schema::{dispatch_outbox, leasehold_tasks, schedule_runs};
-
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = schedule_runs)]
-struct EndedRow {
-    action_kind: String,
-    status: String,
-    status_reason_code: Option<String>,
-    status_reason_summary: Option<String>,
-    exit_code: Option<i32>,
-    lease_attempts: i32,
-    execution_target: Option<String>,
-    created_at: f64,
-    ended_at: Option<f64>,
-    updated_at: Option<f64>,
-}
+use crate::store::rows::Run;
+use crate::store::schema::{dispatch_outbox, leasehold_tasks};
 
 /// A notification that is due at once.
 #[derive(Debug)]
@@ -117,8 +104,7 @@ pub(super) fn task_document(
     task_id: &str,
     event: &str,
 ) -> QueryResult<Option<String>> {
-    let row = schedule_runs::table.find(task_id).select(EndedRow::as_select());
-    let Some(ended) = row.first::<EndedRow>(conn).optional()? else { return Ok(None) };
+    let Some(ended) = find_task(task_id.into()).run(conn)? else { return Ok(None) };
     let task = EndedTask {
         task_id,
         kind: &ended.action_kind,
@@ -141,7 +127,8 @@ pub(super) fn task_document(
         summary: ended.status_reason_summary.clone().unwrap_or_default(),
         ..TaskFacts::default()
     };
-    if settings.is_some_and(|settings| settings.agent.is_some())
+    let settings = settings.unwrap_or_default();
+    if settings.agent.is_some()
         && let Some(item) =
             work_items(vec![task_id.into()]).run(conn)?.remove(task_id).filter(|item| item.is_agent)
     {
@@ -153,7 +140,24 @@ pub(super) fn task_document(
             facts.worktree = worktrees_of(vec![task_id.to_owned()]).run(conn)?.pop();
         }
     }
+    facts.is_piece_of_work = facts.title.is_some() || settings.worktree.is_some();
+    facts.work = facts_at_end(&ended, &settings, facts.worktree.as_ref());
     Ok(Some(task_ended(event, &task, &facts)))
+}
+
+/// The facts about a piece of work at the moment when this task of it ends. The user has had no time to take or discard it.
+fn facts_at_end(task: &Run, settings: &TaskSettings, tree: Option<&Worktree>) -> Facts {
+    let mut facts = task.facts();
+    facts.location = match tree {
+        Some(tree) if tree.awaits_import() => Location::NotImported,
+        Some(tree) if tree.branch.is_some() => Location::OwnBranch,
+        _ => Location::NoBranch,
+    };
+    facts.is_empty = tree.is_some_and(|tree| tree.stat.files == 0);
+    if settings.options().merge && facts.turn.is_good() && facts.location == Location::OwnBranch {
+        facts.unfinished = Some(Unfinished { role: Role::Merge, is_running: false });
+    }
+    facts
 }
 
 /// The key of the notification about a closed limit. The notification has it while the limit stays closed.

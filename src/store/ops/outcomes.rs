@@ -1,36 +1,34 @@
 //! How attempts end: a task finishes, is requeued, or waits for another attempt.
 
-use std::mem::discriminant;
-
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
 use super::new_notification::add_cost;
 use super::outages::outage_of;
 use super::steps::{failed_step, forget_steps};
 use super::tasks::{
-    AttemptEnd, NextTry, count_lost_lease, history_of, locked_status, lost_leases,
-    requested_cancel, retry_pause, stored_settings, try_again_at,
+    AttemptEnd, NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel,
+    retry_pause, stored_settings, try_again_at,
 };
+use super::warned::note_warning;
 use super::{Operation, fraction};
 use crate::domain::agent_options::DEFAULT_BACKOFF;
 use crate::domain::cause::cause;
 use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
-use crate::domain::diagnosis::{CheckProgress, Diagnosis};
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
-use crate::domain::grounds::{Grounds, Unmet};
+use crate::domain::grounds::Grounds;
 use crate::domain::notation::length_in_words;
 use crate::domain::outage::MAX_HOURS;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
-use crate::domain::transition::{Entity, Patch, Precondition, Principal};
+use crate::domain::transition::{Patch, Precondition, Principal};
 use crate::domain::words::shortened;
 use crate::domain::workflow::Place;
 use crate::store::engine::{AnyConn, Evidence, on};
 use crate::store::prelude::*;
-use crate::store::schema::{leasehold_attempts, leasehold_outputs, leasehold_tasks, schedule_runs};
+use crate::store::schema::{leasehold_attempts, leasehold_outputs, schedule_runs};
 
 /// Stores how an attempt ended, if `owner` still has its lease.
 #[derive(Debug, Clone)]
@@ -162,36 +160,8 @@ impl Finish {
                         if let Some(end) = &mut end {
                             end.exit_code = 0;
                         }
-                        let problem = step.problem.unwrap_or_default();
-                        let output = ending.error_detail.as_deref().unwrap_or_default();
-                        // The runner of an earlier release has left only the words.
-                        let Grounds { unmet: how, diagnosis, progress, attention, .. } =
-                            ending.reason.grounds();
-                        let how = how.unwrap_or_else(|| stored_text::unmet(&problem));
-                        let is_hopeless = is_hopeless(conn, &self.attempt.task_id, &how, output)?;
-                        let is_final = is_hopeless
-                            || is_beyond_agent(
-                                conn,
-                                &self.attempt.task_id,
-                                diagnosis.as_ref(),
-                                progress,
-                            )?;
-                        let grounds = Grounds {
-                            unmet: Some(how),
-                            is_hopeless,
-                            diagnosis,
-                            // It explains why there is no further attempt.
-                            progress: progress.filter(|_| is_final),
-                            attention,
-                            ..Grounds::default()
-                        };
-                        let mut unmet = Ending::unmet(&(problem + &grounds.advice()), output);
-                        unmet.reason.evidence_refs.clone_from(&ending.reason.evidence_refs);
-                        unmet.reason.set_grounds(&grounds);
-                        match is_final {
-                            true => change.end(conn, &unmet)?,
-                            false => change.contract_unmet(conn, &unmet)?,
-                        }
+                        let unmet = unmet_ending(ending, step.problem.unwrap_or_default());
+                        change.contract_unmet(conn, &unmet)?
                     }
                     Some(step) if step.problem.is_some() => {
                         if let Some(end) = &mut end {
@@ -208,7 +178,13 @@ impl Finish {
             Outcome::Ended(ending) if ending.reason.code == ReasonCode::CONTRACT_UNMET => {
                 change.contract_unmet(conn, ending)?
             }
-            Outcome::Ended(ending) => change.end(conn, ending)?,
+            Outcome::Ended(ending) => {
+                let status = change.end(conn, ending)?;
+                if status == Some(Status::Completed) {
+                    note_warning(conn, &self.attempt.task_id, ending)?;
+                }
+                status
+            }
             Outcome::Cancelled => {
                 let by = requested_cancel(conn, &self.attempt.task_id)?;
                 change.cancel(conn, by.as_ref().unwrap_or(&worker))?
@@ -275,43 +251,25 @@ impl Finish {
     }
 }
 
-/// Whether another run of an agent would be paid for a check that does not start.
-fn is_hopeless(
-    conn: &mut AnyConn,
-    task_id: &str,
-    unmet: &Unmet,
-    output: &str,
-) -> QueryResult<bool> {
-    let settings = stored_settings(conn, task_id)?.filter(|settings| settings.access().is_some());
-    let check = settings.and_then(|settings| settings.contract?.check);
-    let Some(max_runs) = check.and_then(|check| check.max_runs(unmet.check_end()?, output)) else {
-        return Ok(false);
+/// The ending of an attempt whose command has succeeded, and whose check has this problem.
+fn unmet_ending(ending: &Ending, problem: String) -> Ending {
+    let found = ending.reason.grounds();
+    let grounds = Grounds {
+        // The runner of an earlier release has left only the words.
+        unmet: found.unmet.or_else(|| Some(stored_text::unmet(&problem))),
+        is_final: found.is_final,
+        is_hopeless: found.is_hopeless,
+        diagnosis: found.diagnosis,
+        // It explains why there is no further attempt.
+        progress: found.progress.filter(|_| found.is_final),
+        attention: found.attention,
+        ..Grounds::default()
     };
-    let failures: i32 =
-        leasehold_tasks::table.find(task_id).select(leasehold_tasks::failures).first(conn)?;
-    Ok(failures.unsigned_abs() + 1 >= max_runs)
-}
-
-/// Whether an agent has had all the runs that this cause of a failed check is worth.
-fn is_beyond_agent(
-    conn: &mut AnyConn,
-    task_id: &str,
-    diagnosis: Option<&Diagnosis>,
-    progress: Option<CheckProgress>,
-) -> QueryResult<bool> {
-    let Some(diagnosis) = diagnosis else { return Ok(false) };
-    let settings = stored_settings(conn, task_id)?.filter(|settings| settings.access().is_some());
-    let Some(max_runs) = settings.and_then(|settings| {
-        diagnosis.max_runs(progress, settings.has_max_failures(), settings.may_download())
-    }) else {
-        return Ok(false);
-    };
-    let history = history_of(conn, Entity::ScheduleRun, task_id)?;
-    let causes = history
-        .iter()
-        .filter_map(|entry| Grounds::of_evidence(&entry.evidence_refs.as_ref()?.0)?.diagnosis);
-    let earlier = causes.filter(|cause| discriminant(cause) == discriminant(diagnosis)).count();
-    Ok(earlier + 1 >= max_runs)
+    let output = ending.error_detail.as_deref().unwrap_or_default();
+    let mut unmet = Ending::unmet(&(problem + &grounds.advice()), output);
+    unmet.reason.evidence_refs.clone_from(&ending.reason.evidence_refs);
+    unmet.reason.set_grounds(&grounds);
+    unmet
 }
 
 /// A transition from `running`.
@@ -478,8 +436,7 @@ impl FromRunning<'_> {
     }
 
     fn contract_unmet(&self, conn: &mut AnyConn, unmet: &Ending) -> QueryResult<Option<Status>> {
-        // The merge queue counts how often an agent may try.
-        if stored_settings(conn, self.task_id)?.is_some_and(|all| all.options().repair.is_some()) {
+        if unmet.reason.grounds().is_final {
             return self.end(conn, unmet);
         }
         let status = self.fail_or_retry(conn, unmet, None)?;

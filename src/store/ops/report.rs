@@ -8,10 +8,12 @@ use diesel::sql_types::{BigInt, Double, Integer, Nullable, Text};
 use super::lineage::NOT_RETRIED;
 use super::submitters::has_submitter;
 use super::usage::attempts_of;
-use crate::domain::ending::{ATTENTION, rounded_usd};
+use super::warned::IS_WARNED;
+use crate::domain::ending::rounded_usd;
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::domain::submitter::SubmitterFilter;
+use crate::domain::work::released::Section;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{LISTED, NO_MERGE, NOT_DISCARDED};
@@ -41,16 +43,6 @@ macro_rules! bound {
 
 pub(super) use bound;
 
-/// Where a report puts an ended task.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Section {
-    Done,
-    Attention,
-    Cancelled,
-    /// A retry or a reply stands for it.
-    Superseded,
-}
-
 /// A task that is listed, with the size of its section. The tasks that a batch stands for have sections of their own.
 #[derive(Debug, QueryableByName)]
 pub(crate) struct Ended {
@@ -74,7 +66,8 @@ impl Ended {
             0 => Section::Done,
             1 => Section::Attention,
             2 => Section::Cancelled,
-            _ => Section::Superseded,
+            3 => Section::Superseded,
+            _ => Section::Omitted,
         }
     }
 }
@@ -82,6 +75,8 @@ impl Ended {
 /// Lists up to `limit` tasks of each section that ended at or after `since`. Questions, answers and branches are preferred,
 /// so that many commands do not hide them. Then come those that ran, and then the newest. Of a batch, it lists the first
 /// `batch_limit` of each section. The tasks in `moved` are in the given section, whatever their status.
+///
+/// For the others, this repeats [`section`](crate::domain::work::released::section). `tests/store/warned.rs` shows that both agree.
 pub(crate) fn ended_since(
     since: f64,
     limit: usize,
@@ -90,14 +85,16 @@ pub(crate) fn ended_since(
     submitter: Option<SubmitterFilter>,
 ) -> impl Query<Output = Vec<Ended>> {
     query("read the tasks of a report", move |conn| {
-        let (prefix, dependency_failed) = (ATTENTION.len(), ReasonCode::AFTER_FAILED.as_str());
+        let dependency_failed = ReasonCode::AFTER_FAILED.as_str();
         let (question, blocked) = (ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED);
         // The number of ids may exceed that of bound values.
         let is_plain = |id: &String| id.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
-        let [done, attention] = [Section::Done, Section::Attention].map(|section| {
-            let ids = moved.iter().filter(|(id, to)| *to == section && is_plain(id));
-            ids.map(|(id, _)| id.as_str()).collect::<Vec<_>>().join("', '")
-        });
+        use Section::{Attention, Cancelled, Done, Omitted, Superseded};
+        let [done, attention, cancelled, superseded, omitted] =
+            [Done, Attention, Cancelled, Superseded, Omitted].map(|section| {
+                let ids = moved.iter().filter(|(id, to)| *to == section && is_plain(id));
+                ids.map(|(id, _)| id.as_str()).collect::<Vec<_>>().join("', '")
+            });
         let (is_wanted, values) =
             submitter.as_ref().map_or(("TRUE".into(), Vec::new()), has_submitter);
         let statement = format!(
@@ -106,8 +103,9 @@ pub(crate) fn ended_since(
                 SELECT ended.*, CASE WHEN preference > 0 THEN batch_id END AS batch,
                        CASE WHEN preference > 0 THEN number END AS rank_in_batch FROM (
                  SELECT id, updated_at,
-                   CASE WHEN id IN ('{done}') THEN 0 WHEN id IN ('{attention}') THEN 1
-                        WHEN status = 'completed' AND coalesce(substr(status_reason_summary, 1, {prefix}), '') <> '{ATTENTION}'
+                   CASE WHEN id IN ('{done}') THEN 0 WHEN id IN ('{attention}') THEN 1 WHEN id IN ('{cancelled}') THEN 2
+                        WHEN id IN ('{superseded}') THEN 3 WHEN id IN ('{omitted}') THEN 4
+                        WHEN status = 'completed' AND NOT ({IS_WARNED})
                           THEN CASE WHEN {CONTINUED} THEN 3 ELSE 0 END
                         WHEN NOT ({NOT_RETRIED}) OR {REPLIED_TO} THEN 3
                         WHEN status = 'cancelled' AND coalesce(status_reason_code, '') <> '{dependency_failed}' THEN 2

@@ -15,12 +15,15 @@ use crate::domain::merge::{Work, base_branch};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::domain::words::short_id;
+use crate::domain::work::ids::{CommitId, TaskId, WorkId};
 use crate::domain::worktree::Worktree;
 use crate::store::engine::{AnyConn, Evidence, Query, at_one_moment, query};
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::leasehold_results::dsl;
-use crate::store::schema::{leasehold_batch_tasks as members, schedule_runs};
+use crate::store::schema::{
+    leasehold_batch_tasks as members, leasehold_worktrees as trees, schedule_runs,
+};
 
 const CHUNK: usize = 500;
 
@@ -173,12 +176,15 @@ pub(crate) fn stored_results(
                 };
                 let work_of = |tree: &Worktree| Work {
                     name: names.get(&task.id).cloned().unwrap_or_else(|| short_id(&task.id)),
-                    tree_id: tree.tree_id.clone(),
-                    task_id: tree.task_id.clone(),
-                    base: tree.base.clone(),
-                    head: tree.head.clone(),
+                    tree_id: WorkId::new(&tree.tree_id),
+                    task_id: TaskId::new(&tree.task_id),
+                    base: CommitId::new(&tree.base),
+                    head: CommitId::new(&tree.head),
                     branch: tree.branch.clone(),
-                    merged_tip: links.0.get(&tree.task_id).and_then(|link| link.merged_tip.clone()),
+                    merged_tip: links
+                        .0
+                        .get(&tree.task_id)
+                        .and_then(|link| link.merged_tip.as_ref().map(CommitId::new)),
                     ..Work::default()
                 };
                 let earlier = trees.iter().filter(|it| it.head != tree.head).map(work_of).collect();
@@ -251,6 +257,25 @@ impl Operation for Discard {
 pub(crate) struct SubmitMerge {
     pub submit: Submit,
     pub failed: Option<String>,
+    pub new_base: Option<NewBase>,
+}
+
+/// Gives a piece of work another base branch, for this merge and for all later turns.
+#[derive(Debug, Clone)]
+pub(crate) struct NewBase {
+    pub work_id: WorkId,
+    pub branch: String,
+}
+
+impl NewBase {
+    fn store(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        let own = || trees::table.filter(trees::tree_id.eq(&*self.work_id));
+        diesel::update(own()).set(trees::base_name.eq(&self.branch)).execute(conn)?;
+        // The merged branch of the new base has never held it.
+        let turns: Vec<String> = own().select(trees::task_id).load(conn)?;
+        let links = dsl::leasehold_results.filter(dsl::task_id.eq_any(turns));
+        diesel::update(links).set(dsl::merged_tip.eq(None::<String>)).execute(conn).map(drop)
+    }
 }
 
 impl Operation for SubmitMerge {
@@ -262,6 +287,7 @@ impl Operation for SubmitMerge {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        self.new_base.iter().try_for_each(|base| base.store(conn))?;
         match find_task(self.failed.clone().unwrap_or_default()).run(conn)? {
             Some(failed) => self.submit.retry_of(conn, &failed.id, &[]).map(drop),
             None => self.submit.run(conn).map(drop),
@@ -325,7 +351,7 @@ impl Sequel {
             && super::tasks::requested_cancel(conn, task_id)?.is_none()
         {
             let failed = (status != Status::Completed).then(|| task_id.into());
-            SubmitMerge { submit: submit.clone(), failed }.run(conn)?;
+            SubmitMerge { submit: submit.clone(), failed, new_base: None }.run(conn)?;
             // It keeps the task's position, so that a long queue cannot starve it.
             diesel::update(runs::schedule_runs.find(&submit.id))
                 .set(runs::queued_at.eq(place))

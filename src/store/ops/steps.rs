@@ -116,6 +116,11 @@ pub(crate) fn failed_step(
         .optional()
 }
 
+/// As [`failed_step`], outside a transaction.
+pub(crate) fn find_failed_step(attempt: Attempt) -> impl Query<Output = Option<FailedStep>> {
+    query("read the step that has failed", move |conn| failed_step(conn, &attempt))
+}
+
 /// Makes a workflow start again at its first step.
 pub(crate) fn forget_steps(conn: &mut AnyConn, task_id: &str) -> QueryResult<()> {
     use leasehold_steps::dsl;

@@ -3,10 +3,11 @@
 use diesel::sql_types::{Double, Text};
 
 use super::lineage::NOT_RETRIED;
+use super::warned::warned;
 use crate::domain::capability::BATCHES;
 use crate::domain::status::Status;
 use crate::store::engine::{Query, on, query};
-use crate::store::fragments::{LISTED, NEEDS_ATTENTION, NOT_DISCARDED};
+use crate::store::fragments::{LISTED, NOT_DISCARDED};
 use crate::store::prelude::*;
 
 /// Which tasks to list. Times are in Unix seconds.
@@ -31,6 +32,9 @@ struct Id {
 /// Lists up to `limit` ids: the queue in its order, and other tasks by their last change, newest first.
 pub(crate) fn unbatched_ids(tasks: Unbatched, limit: u32) -> impl Query<Output = Vec<String>> {
     query("list the tasks outside batches", move |conn| {
+        let is_unbatched = format!(
+            "coalesce(CAST(required_capabilities AS TEXT), '') NOT LIKE '%\"{BATCHES}\"%' AND {LISTED}"
+        );
         let settled = |which: &str| {
             format!(
                 "{which} AND status NOT IN ('queued', 'running') AND updated_at >= $1 ORDER BY updated_at DESC, id DESC"
@@ -52,15 +56,10 @@ pub(crate) fn unbatched_ids(tasks: Unbatched, limit: u32) -> impl Query<Output =
                 )),
                 since,
             ),
-            Unbatched::AttentionSince(since) => {
-                (settled(&format!("{} AND {NOT_DISCARDED}", NEEDS_ATTENTION.0)), since)
-            }
+            Unbatched::AttentionSince(since) => return warned(conn, since, &is_unbatched, limit),
         };
-        let statement = format!(
-            "SELECT id FROM schedule_runs
-             WHERE coalesce(CAST(required_capabilities AS TEXT), '') NOT LIKE '%\"{BATCHES}\"%' AND {LISTED} AND {which}
-             LIMIT {limit}"
-        );
+        let statement =
+            format!("SELECT id FROM schedule_runs WHERE {is_unbatched} AND {which} LIMIT {limit}");
         let rows: Vec<Id> =
             on!(conn, c => diesel::sql_query(&statement).bind::<Double, _>(since).load(c))?;
         Ok(rows.into_iter().map(|row| row.id).collect())

@@ -26,7 +26,7 @@ impl Repository {
                 return Ok(merged);
             };
             let is_file = mode.starts_with("100") && [ours.0, theirs.0] == [mode; 2];
-            let text = is_file.then(|| self.merge_lines([common, ours.1, theirs.1]));
+            let text = is_file.then(|| self.merge_lines([common, ours.1, theirs.1])).transpose()?;
             let Some(text) = text.flatten() else { return Ok(merged) };
             let file = OwnedFile::create(&text)?;
             let blob =
@@ -43,45 +43,51 @@ impl Repository {
     }
 
     /// Merges the second and the third blob, which both come from the first.
-    fn merge_lines(&self, blobs: [&str; 3]) -> Option<Vec<u8>> {
-        let [common, ours, theirs] = blobs.map(|id| self.git.run(["cat-file", "blob", id]).ok());
-        let texts = [common?, ours?, theirs?];
-        let lines = texts
-            .each_ref()
-            .map(|text| Vec::from_iter(text.split_inclusive(|byte| *byte == b'\n')));
-        let mut hunks: Vec<Hunk<'_>> = Vec::new();
-        for side in [1, 2] {
-            let diff = [
-                "diff",
-                "-U0",
-                "--inter-hunk-context=0",
-                "--no-color",
-                "--no-ext-diff",
-                "--no-textconv",
-            ];
-            let diff = self.git.text(diff.into_iter().chain([blobs[0], blobs[side]])).ok()?;
-            let mut headers = diff.lines().filter_map(|line| line.strip_prefix("@@ -")).peekable();
-            // A binary file has none.
-            headers.peek()?;
-            for header in headers {
-                let (old, new) = header.split_once(" @@")?.0.split_once(" +")?;
-                hunks.push((range(old)?, lines[side].get(range(new)?)?));
-            }
-        }
-        hunks.sort_by_key(|(old, _)| (old.start, old.end));
-        let (mut text, mut done, mut has_added) = (Vec::new(), 0, false);
-        for (old, new) in hunks {
-            // Overlapping hunks have no such range.
-            let between = lines[0].get(done..old.start)?;
-            if between.is_empty() && has_added && !new.is_empty() {
-                return None;
-            }
-            text.extend([between, new].concat());
-            (done, has_added) = (old.end, !new.is_empty());
-        }
-        text.extend(lines[0].get(done..)?);
-        Some(text.concat())
+    fn merge_lines(&self, [common, ours, theirs]: [&str; 3]) -> Result<Option<Vec<u8>>> {
+        let read = |blob| self.git.run(["cat-file", "blob", blob]);
+        let diff = |blob| {
+            let format = ["-U0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff"];
+            self.git.text([&["diff"], &format[..], &["--no-textconv", common, blob]].concat())
+        };
+        let sides = [(read(ours)?, diff(ours)?), (read(theirs)?, diff(theirs)?)];
+        Ok(merged_text(&read(common)?, &sides))
     }
+}
+
+/// Applies the hunks of both sides, each given by its text and its diff. `None` if they overlap, or both add lines in one place.
+fn merged_text(common: &[u8], sides: &[(Vec<u8>, String); 2]) -> Option<Vec<u8>> {
+    let common = lines_of(common);
+    let sides = sides.each_ref().map(|(text, diff)| (lines_of(text), diff));
+    let mut hunks: Vec<Hunk<'_>> = Vec::new();
+    for (lines, diff) in &sides {
+        let mut headers = diff.lines().filter_map(|line| line.strip_prefix("@@ -")).peekable();
+        // A binary file has none.
+        headers.peek()?;
+        for header in headers {
+            let (old, new) = header.split_once(" @@")?.0.split_once(" +")?;
+            hunks.push((range(old)?, lines.get(range(new)?)?));
+        }
+    }
+    hunks.sort_by_key(|(old, _)| (old.start, old.end));
+    let mut text = Vec::new();
+    let mut done = 0;
+    let mut has_added = false;
+    for (old, new) in hunks {
+        // Overlapping hunks have no such range.
+        let between = common.get(done..old.start)?;
+        if between.is_empty() && has_added && !new.is_empty() {
+            return None;
+        }
+        text.extend([between, new].concat());
+        done = old.end;
+        has_added = !new.is_empty();
+    }
+    text.extend(common.get(done..)?);
+    Some(text.concat())
+}
+
+fn lines_of(text: &[u8]) -> Vec<&[u8]> {
+    text.split_inclusive(|byte| *byte == b'\n').collect()
 }
 
 /// Reads `START,COUNT` in the header of a hunk. An empty range names the line before it.

@@ -1,5 +1,6 @@
 //! The tree in which a merge runs its checks, and the move of the merged branch.
 
+use std::cell::RefCell;
 use std::fs;
 use std::path::Path;
 
@@ -31,12 +32,15 @@ impl Tree {
     ) -> Result<Option<String>> {
         let repository = Repository::of(self)?;
         let changed = between(&repository.git, start, commit, 0)?.files;
+        let failure = RefCell::new(None);
         let read = |file: &Path| {
-            [start, commit].map(|version| {
-                repository.text(version, &file.to_string_lossy()).unwrap_or_default()
+            repository.texts([start, commit], &file.to_string_lossy()).unwrap_or_else(|error| {
+                failure.replace(Some(error));
+                Default::default()
             })
         };
-        Ok(listed(edited_scripts(check, subdirectory.as_ref(), &changed, &read)))
+        let names = listed(edited_scripts(check, subdirectory.as_ref(), &changed, &read));
+        failure.into_inner().map_or(Ok(names), Err)
     }
 
     /// Moves the merged branch to a commit that has passed, if the branch is still where the merge found it.
@@ -98,7 +102,7 @@ impl Repository {
     fn hindrance(&self, candidate: &Candidate) -> Option<Verdict> {
         let name = candidate.request.merged_branch();
         let has_moved =
-            self.branches.get(&name).map(|branch| &branch.tip) != candidate.old.as_ref();
+            self.branches.get(&name).map(|branch| &*branch.tip) != candidate.old.as_deref();
         let moved = has_moved.then(|| Verdict::Moved(format!("{name} has moved during the check")));
         self.checked_out(&name).map(Verdict::CheckedOut).or(moved)
     }

@@ -1,12 +1,15 @@
 //! Builds the commit that a merge proposes for the merged branch.
 
+use super::evidence::Discarded;
 use super::ledger::{BASE, Entry, Target, UNCHECKED, entries_in, trailer};
+use super::locating::in_files;
 use super::repository::{Merged, Repository};
-use super::standing::in_files;
 use crate::domain::merge::{Candidate, Checked, MergeRequest, Verdict, Work};
 use crate::domain::title::{TASK_TRAILER, commit_message};
+use crate::domain::work::ids::CommitId;
+use crate::domain::work::taken::Uptake;
+use crate::worktree::Result;
 use crate::worktree::diff::fork_point;
-use crate::worktree::{Result, WorktreeError};
 
 /// A task that the work builds on, through `--base-task`.
 #[derive(Debug, Clone)]
@@ -36,26 +39,27 @@ impl Repository {
         squashes: bool,
     ) -> Result<Candidate> {
         let mut target = self.target(&request.base_branch)?;
-        let (name, checked) = (request.merged_branch(), self.checked(&target)?);
+        let name = request.merged_branch();
+        let checked = self.checked(&target)?;
         let is_doubtful = matches!(checked, Some(Checked::Doubted(_)));
         let is_requested = request.accepted.is_some();
         let mut candidate = Candidate {
-            commit: target.base.clone(),
-            old: self.branches.get(&name).map(|branch| branch.tip.clone()),
-            base: target.base.clone(),
+            commit: target.base.to_string(),
+            old: self.branches.get(&name).map(|branch| branch.tip.to_string()),
+            base: target.base.to_string(),
             work: if is_requested && is_idle { self.extended(work)? } else { work.clone() },
             held_before: target.task_ids(),
             accepts_doubts: is_requested || is_doubtful,
             request,
             ..Candidate::default()
         };
-        candidate.work.description.subject = self.subject_of(work);
+        candidate.work.description.subject = self.subject_of(work)?;
         let verdict = match self.objection(&target.base_branch) {
             Some((why, advice)) => Some(Verdict::Refused(format!("{why}; {advice}"))),
             None if candidate.request.is_revert => self.take_out(&mut candidate, &mut target)?,
             None => self.put_in(&mut candidate, &mut target, foundations, squashes)?,
         };
-        let is_unchanged = target.tip.as_ref() == Some(&candidate.commit);
+        let is_unchanged = target.tip.as_deref() == Some(&candidate.commit);
         let done =
             checked.filter(|_| is_unchanged).map(|it| format!("already in {name}; {}", it.text()));
         candidate.verdict = verdict
@@ -63,9 +67,9 @@ impl Repository {
             .or_else(|| self.checked_out(&name).map(Verdict::CheckedOut));
         if candidate.verdict.is_none() || is_unchanged {
             candidate.held = target.task_ids();
-            candidate.held.extend(candidate.is_stale.then(|| work.task_id.clone()));
+            candidate.held.extend(candidate.is_stale.then(|| work.task_id.to_string()));
             let unchecked = target.entries.iter().filter(|entry| entry.is_unchecked);
-            candidate.unchecked = unchecked.map(|entry| entry.work.task_id.clone()).collect();
+            candidate.unchecked = unchecked.map(|entry| entry.work.task_id.to_string()).collect();
         }
         Ok(candidate)
     }
@@ -80,13 +84,15 @@ impl Repository {
         if candidate.request.is_restored {
             candidate.work.head = self.restore(&candidate.work)?;
         }
-        candidate.work = self.remainder(target, &candidate.work);
-        let Candidate { request, work, .. } = &*candidate;
         let refused = |why| Ok(Some(Verdict::Refused(why)));
-        if !self.has(&work.head)? {
-            return refused(format!("the repository no longer has its commit {:.10}", work.head));
+        let head = &candidate.work.head;
+        if !self.has(head)? {
+            return refused(format!("the repository no longer has its commit {head:.10}"));
         }
-        if self.is_taken(target, work, request.is_restored)? {
+        candidate.work = self.remainder(target, &candidate.work)?;
+        let Candidate { request, work, .. } = &*candidate;
+        let discarded = if request.is_restored { Discarded::Yes } else { Discarded::No };
+        if self.uptake_after(target, work, discarded)? == Uptake::Taken {
             return Ok(Some(Verdict::Done(format!("already in {}", target.base_branch))));
         }
         let rest = self.rest(target, work)?.filter(|it| it.is_clean && foundations.is_empty());
@@ -108,8 +114,7 @@ impl Repository {
             None => self.combine(target, &start, work, foundations, false)?,
         };
         let discarded = brought.iter().find(|it| it.is_discarded).map(|it| (it, "was discarded"));
-        let doubtful =
-            brought.iter().find(|it| it.needs_attention).map(|it| (it, "needs attention"));
+        let doubtful = brought.iter().find(|it| it.needs_attention).map(|it| (it, "has a warning"));
         if let Some((Foundation { work: Work { name, .. }, .. }, why)) = discarded.or(doubtful) {
             return refused(format!("it builds on {name}, which {why}; merge that first"));
         }
@@ -130,7 +135,7 @@ impl Repository {
             && !self.has_edited_merge(&start, &work.head)?;
         let (mut commit, mut works) = (start.clone(), Vec::new());
         for Foundation { mut work, .. } in brought.into_iter().rev() {
-            work.description.subject = self.subject_of(&work);
+            work.description.subject = self.subject_of(&work)?;
             let part = self.merge(Some(&work.base), [&commit, &work.head])?;
             works.push(work);
             // One that conflicts by itself shares the next commit.
@@ -178,7 +183,7 @@ impl Repository {
             if is_unchecked { UNCHECKED } else { "" }
         );
         let subject = description.subject.as_ref().unwrap_or(&description.title);
-        let parents = [onto, &work.head];
+        let parents = [onto, &*work.head];
         let message = commit_message(subject, &description.answer, &trailers);
         let commit = self.commit(files, &parents[..=usize::from(has_parent)], &message)?;
         let change = [onto.to_owned(), commit.clone()];
@@ -189,15 +194,16 @@ impl Repository {
     }
 
     /// The subject that its agent has proposed, or else that of the only commit in its first version, if the task made that itself.
-    fn subject_of(&self, work: &Work) -> Option<String> {
+    fn subject_of(&self, work: &Work) -> Result<Option<String>> {
         if work.description.subject.is_some() {
-            return work.description.subject.clone();
+            return Ok(work.description.subject.clone());
         }
         let Work { base, head, .. } =
             work.earlier.iter().find(|it| it.base != it.head).unwrap_or(work);
-        let log = self.log(head, [base, base]).ok()?;
+        let log =
+            self.unless_gone(&[base, head], self.log(head, [base, base]))?.unwrap_or_default();
         let is_single = log.split_terminator('\0').count() == 1 && !log.contains(TASK_TRAILER);
-        log.lines().nth(1).filter(|_| is_single).map(Into::into)
+        Ok(log.lines().nth(1).filter(|_| is_single).map(Into::into))
     }
 
     /// Whether a merge commit that `head` would bring has content of its own. A rebase would drop that.
@@ -208,7 +214,12 @@ impl Repository {
             let [files, ours, theirs] = Vec::from_iter(line.split(' '))[..] else {
                 return Ok(true);
             };
-            if !self.merge(None, [ours, theirs]).is_ok_and(|it| it.is_clean && it.files == files) {
+            // git refuses to repeat a merge of unrelated histories.
+            if self.merge_base(ours, theirs)?.is_none() {
+                return Ok(true);
+            }
+            let repeated = self.merge(None, [ours, theirs])?;
+            if !repeated.is_clean || repeated.files != files {
                 return Ok(true);
             }
         }
@@ -220,12 +231,13 @@ impl Repository {
         let before = format!("{revert}^");
         let mut others = self.changed(revert, &before, &[])?;
         for Work { base, head, .. } in work.earlier.iter().chain([work]) {
-            others = &others - &self.changed(base, head, &[]).unwrap_or_default();
+            let own = self.unless_gone(&[base, head], self.changed(base, head, &[]))?;
+            others = &others - &own.unwrap_or_default();
         }
         Ok(if others.is_empty() {
             [revert.into(), before]
         } else {
-            [work.base.clone(), work.head.clone()]
+            [work.base.to_string(), work.head.to_string()]
         })
     }
 
@@ -233,9 +245,9 @@ impl Repository {
     fn lost_versions(&self, work: &Work, onto: &str) -> Result<Vec<[String; 2]>> {
         let mut entries = entries_in(&self.log(&work.base, [onto, onto])?).0;
         entries.retain(|entry| entry.work.tree_id == work.tree_id);
-        let is_lost = entries
-            .last()
-            .is_some_and(|last| self.holds_work(onto, &last.work).is_ok_and(|is_held| !is_held));
+        let Some(Entry { work: last, .. }) = entries.last() else { return Ok(Vec::new()) };
+        let trace = self.unless_gone(&[&last.base, &last.head], self.trace(onto, last))?;
+        let is_lost = trace == Some(None);
         Ok(entries.into_iter().filter(|_| is_lost).map(|entry| entry.change).collect())
     }
 
@@ -256,16 +268,21 @@ impl Repository {
         for foundation in foundations.iter().filter(|it| it.work.branch.is_some()) {
             // After both were taken out, the work comes back alone.
             if foundation.is_discarded
-                && [&foundation.work, work].iter().all(|it| self.was_taken_out(target, it))
+                && self.was_taken_out(target, &foundation.work)?
+                && self.was_taken_out(target, work)?
             {
                 break;
             }
             // It may have got replies and repairs since the work started.
             let head = fork_point(git, &foundation.work.head, &work.head)?;
             let base = fork_point(git, &foundation.work.base, &head)?;
-            let part = Work { base, head, ..foundation.work.clone() };
+            let part = Work {
+                base: CommitId::new(base),
+                head: CommitId::new(head),
+                ..foundation.work.clone()
+            };
             let held = target.held(&part.tree_id).map(|it| git.is_ancestor(&part.head, &it.head));
-            if held.transpose()? == Some(true) || self.is_taken(target, &part, false)? {
+            if held.transpose()? == Some(true) || self.uptake(target, &part)? == Uptake::Taken {
                 break;
             }
             if git.is_ancestor(&from, &part.head)? {
@@ -284,17 +301,13 @@ impl Repository {
             if git.is_ancestor(&from, &held.head)? {
                 from.clone_from(&held.head);
             }
-        } else if restored.iter().any(|[_, after]| *after == work.head) {
+        } else if restored.iter().any(|[_, after]| **after == *work.head) {
             from.clone_from(&work.head);
         } else if let Some(earlier) = self.version_in(work, onto)? {
-            let is_between = |id| {
-                Ok::<_, WorktreeError>(
-                    git.is_ancestor(&from, id)? && git.is_ancestor(id, &work.head)?,
-                )
-            };
             if brought.is_empty()
-                && is_between(&earlier.head).unwrap_or(false)
-                && (revert.is_some() || !self.lacks(onto, &earlier))
+                && self.is_ancestor_if_present(&from, &earlier.head)?
+                && self.is_ancestor_if_present(&earlier.head, &work.head)?
+                && (revert.is_some() || !self.lacks(onto, &earlier)?)
             {
                 from = earlier.head;
             }
@@ -308,7 +321,7 @@ impl Repository {
             .map(|it| &it.base)
             .filter(|it| foundations.is_empty() && **it != work.base)
         {
-            is_rewritten |= git.is_ancestor(earlier, &work.head).unwrap_or(false)
+            is_rewritten |= self.is_ancestor_if_present(earlier, &work.head)?
                 && !git.is_ancestor(earlier, onto)?;
         }
 
@@ -328,7 +341,7 @@ impl Repository {
             onto = self.commit(&part.files, &[&onto], "Restore")?;
             parts.push(part);
         }
-        let mut merged = merge((!has_history).then_some(&from), &onto, &work.head)?;
+        let mut merged = merge((!has_history).then_some(&*from), &onto, &work.head)?;
         for part in parts {
             merged.is_clean &= part.is_clean;
             merged.stages.extend(part.stages);

@@ -6,6 +6,7 @@ use super::ledger::Target;
 use super::repository::Repository;
 use crate::domain::merge::{Work, merged_branch};
 use crate::domain::title::TASK_TRAILER;
+use crate::domain::work::ids::CommitId;
 use crate::domain::worktree::Worktree;
 use crate::worktree::Result;
 use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point, since};
@@ -20,16 +21,23 @@ pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawD
         |record: &Record| record.task_id == worktree.task_id && record.stage == Stage::Ready;
     let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
     let Snapshot { git, files, .. } = &Snapshot::take(path, &record)?;
-    compare(git, &record.diff_start(git), files, limit).map(Some)
+    compare(git, &record.diff_start(git)?, files, limit).map(Some)
 }
 
 impl Record {
     /// The commit with which the files in the tree of `git` are compared.
-    pub(in crate::worktree) fn diff_start(&self, git: &Git) -> String {
-        let onto = self.merging.as_ref().map(|merging| merging.onto.clone());
-        onto.or_else(|| self.find_diff_base(git, &self.head, "HEAD"))
-            .or_else(|| fork_point(git, &self.base, "HEAD").ok())
-            .unwrap_or_else(|| self.base.clone())
+    pub(in crate::worktree) fn diff_start(&self, git: &Git) -> Result<String> {
+        if let Some(merging) = &self.merging {
+            return Ok(merging.onto.clone());
+        }
+        // The task may have switched to a branch without commits.
+        if git.resolve("HEAD")?.is_none() {
+            return Ok(self.base.clone());
+        }
+        match self.find_diff_base(git, &self.head, "HEAD")? {
+            Some(start) => Ok(start),
+            None => fork_point(git, &self.base, "HEAD"),
+        }
     }
 
     /// As [`Repository::diff_base`], for an attempt that went from `before` to `head`.
@@ -38,23 +46,24 @@ impl Record {
         git: &Git,
         before: &str,
         head: &str,
-    ) -> Option<String> {
-        let begun = if head == "HEAD" { git.resolve("MERGE_HEAD").ok()? } else { None };
+    ) -> Result<Option<String>> {
+        let begun = if head == "HEAD" { git.resolve("MERGE_HEAD")? } else { None };
         let heads = Vec::from_iter([head].into_iter().chain(begun.as_deref()));
         // Most branches have only the commit of this task.
         let own = format!("--grep={TASK_TRAILER}{}", self.task_id);
         let others =
             [&["rev-list", "-1", "--invert-grep", &own], &heads[..], &["--not", &self.base, "--"]];
-        git.text(others.concat()).ok().filter(|found| !found.is_empty())?;
-        let repository =
-            Repository::new(git.clone(), self.common_dir.clone(), &self.repository).ok()?;
+        if git.text(others.concat())?.is_empty() {
+            return Ok(None);
+        }
+        let repository = Repository::new(git.clone(), self.common_dir.clone(), &self.repository)?;
         let known = Work {
-            base: self.base.clone(),
-            head: before.into(),
+            base: CommitId::new(&self.base),
+            head: CommitId::new(before),
             branch: self.branch.clone(),
             ..Work::default()
         };
-        repository.diff_base(&known, &heads, [&self.base_branch, &self.base_name]).ok()?
+        repository.diff_base(&known, &heads, [&self.base_branch, &self.base_name])
     }
 }
 
@@ -68,13 +77,13 @@ impl Repository {
         limit: usize,
     ) -> Result<(RawDiff, String)> {
         let whole = self.extended(work)?;
-        let Work { base, head, .. } = self.remainder(target, &whole);
+        let Work { base, head, .. } = self.remainder(target, &whole)?;
         if let Some(rest) = self.rest(target, &whole)?.filter(|rest| rest.is_clean) {
-            return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head));
+            return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head.to_string()));
         }
         let known = Work { base, ..work.clone() };
         let start = self.diff_base(&known, &[&head], [&target.base_branch, base_name])?;
-        Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head))
+        Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head.to_string()))
     }
 
     /// The changes since the commit `earlier` of the same work. Commits that were merged in from the base meanwhile are left
@@ -86,11 +95,15 @@ impl Repository {
     ) -> Result<Option<DiffRange>> {
         let DiffRange { from, to, .. } = whole;
         // The start may be a temporary commit that only the reader of the whole diff can see.
-        let start = match self.can_merge && !self.git.is_ancestor(from, earlier).unwrap_or(true) {
-            true => self.merge(None, [earlier, from])?.files,
-            false => earlier.into(),
+        if !self.has(from)? {
+            return Ok(Some(DiffRange::new(&self.git, earlier, to)));
+        }
+        let start = if self.can_merge && !self.is_ancestor(from, earlier)? {
+            self.merge(None, [earlier, from])?.files
+        } else {
+            earlier.into()
         };
-        let is_whole = self.files_of(from).ok() == Some(self.files_of(&start)?);
+        let is_whole = self.files_of(from)? == self.files_of(&start)?;
         Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, to)))
     }
 
@@ -103,7 +116,7 @@ impl Repository {
         for name in
             bases.into_iter().chain([&*merged]).filter(|name| known.branch.as_deref() != Some(name))
         {
-            let Some(tip) = self.branches.get(name).map(|branch| branch.tip.as_str()) else {
+            let Some(tip) = self.branches.get(name).map(|branch| &*branch.tip) else {
                 continue;
             };
             let shared = self.ask(&[&["merge-base", tip], heads].concat())?;
@@ -113,12 +126,12 @@ impl Repository {
             // Its own commits count until the user has their content.
             let own =
                 self.ask(&["rev-list", "--first-parent", &known.head, "--not", &known.base, "--"])?;
-            let part = Work { head: shared.to_string(), ..known.clone() };
-            if own.contains(&*shared) && (name == merged || self.lacks(tip, &part)) {
+            let part = Work { head: CommitId::new(&*shared), ..known.clone() };
+            if own.contains(&*shared) && (name == merged || self.lacks(tip, &part)?) {
                 continue;
             }
             if git.is_ancestor(&start, &shared)? {
-                start = part.head;
+                start = part.head.to_string();
             } else if self.can_merge {
                 let sides = [start.as_str(), &shared];
                 start = self.commit(&self.merge(None, sides)?.files, &sides, "Base of a diff")?;

@@ -27,7 +27,7 @@ impl Repository {
         for (id, message) in log.split('\0').filter_map(|text| text.split_once('\n')) {
             let subject = message.lines().next().map(str::to_owned);
             // The trailers that a rebase has removed count for the last commit.
-            let own = entries.iter().filter(|it| it.commit.as_ref().unwrap_or(tip) == id);
+            let own = entries.iter().filter(|it| it.commit.as_deref().unwrap_or(tip) == id);
             let results = own.map(|entry| Logged {
                 id: id.into(),
                 subject: subject.clone().filter(|_| entry.change[1] == id),
@@ -36,11 +36,13 @@ impl Repository {
             });
             let results: Vec<Logged> = results.collect();
             let is_ours = message.contains(MERGE) || message.contains(REVERT);
-            let is_upkeep = || {
-                !is_ours && message.contains(BASE)
-                    || self.changed(&format!("{id}^"), id, &[]).is_ok_and(|files| files.is_empty())
+            let is_upkeep = || -> Result<bool> {
+                let parent = format!("{id}^");
+                let takes_in_base = !is_ours && message.contains(BASE);
+                Ok(takes_in_base
+                    || self.has(&parent)? && self.changed(&parent, id, &[])?.is_empty())
             };
-            if (results.is_empty() || !is_ours) && !is_upkeep() {
+            if (results.is_empty() || !is_ours) && !is_upkeep()? {
                 commits.push(Logged { id: id.into(), subject, work: None, is_by_hand: !is_ours });
             }
             commits.extend(results);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use super::ledger::{Entry, Target};
+use super::ledger::Entry;
 use super::repository::{History, Repository};
 use crate::domain::merge::Work;
 use crate::worktree::Result;
@@ -13,7 +13,7 @@ const MAX_SQUASHES: usize = 20;
 
 /// How much of a change a branch must have.
 #[derive(Clone, Copy, PartialEq)]
-enum Fidelity {
+pub(super) enum Fidelity {
     Intact,
     /// One line or a tenth of the lines may differ, but no hunk may be missing. This allows for small fixes in a squash, and
     /// applies only to work that was in the merged branch.
@@ -45,81 +45,60 @@ impl Repository {
         Ok(*fork == *head || self.was_applied(tip, from, &fork, head, fidelity)?)
     }
 
-    /// Whether nothing of the work is left in `commit`.
-    pub(super) fn lacks(&self, commit: &str, Work { base, head, .. }: &Work) -> bool {
-        if self.has_files(commit, base, head).unwrap_or(true) {
-            return false;
-        } else if !self.can_merge {
-            return self.has_files(commit, head, base).unwrap_or(false);
-        }
-        // A file that much work shares, such as a changelog, conflicts either way. Then the other files decide.
-        self.only_conflicts(commit, head, base).ok().flatten().is_some_and(|conflicts| {
-            self.changed(base, head, &[]).is_ok_and(|files| !files.is_subset(&conflicts))
-                && conflicts.iter().all(|path| {
-                    matches!(
-                        self.lines_in(commit, base, head, path),
-                        Lines { kept: 0, added: 1.., .. }
-                    )
-                })
-        })
+    /// Whether nothing of the work is left in `commit`. It is false if the work's own commits are gone.
+    pub(super) fn lacks(&self, commit: &str, Work { base, head, .. }: &Work) -> Result<bool> {
+        let answer = self.lacks_change(commit, base, head);
+        Ok(self.unless_gone(&[base, head], answer)?.unwrap_or(false))
     }
 
-    /// As [`Repository::holds`], also through the merged branch.
-    pub(super) fn holds_work(&self, tip: &str, work: &Work) -> Result<bool> {
-        let Work { base, head, merged_tip, .. } = work;
-        if let Some(merged) = merged_tip
-            && self.has(merged)?
-            && self.holds(tip, None, merged)?
-        {
-            return Ok(true);
+    fn lacks_change(&self, commit: &str, base: &str, head: &str) -> Result<bool> {
+        if self.has_files(commit, base, head)? {
+            return Ok(false);
         }
-        let was_applied = match self.fork(tip, work)? {
-            Some(fork) => {
-                fork == *head || self.was_applied(tip, None, &fork, head, Fidelity::Intact)?
+        if !self.can_merge {
+            return self.has_files(commit, head, base);
+        }
+        // If reverting the change would do anything, some of it is left.
+        let Some(conflicts) = self.only_conflicts(commit, head, base)? else { return Ok(false) };
+        // A file that much work shares, such as a changelog, conflicts either way. Then the other files decide.
+        if self.changed(base, head, &[])?.is_subset(&conflicts) {
+            return Ok(false);
+        }
+        for path in &conflicts {
+            let lines = self.lines_in(commit, base, head, path)?;
+            if lines.kept > 0 || lines.added == 0 {
+                return Ok(false);
             }
-            None => self.holds(tip, self.git.is_ancestor(base, head)?.then_some(base), head)?,
-        };
-        Ok(was_applied
-            || self.version_in(work, tip)?.is_some_and(|named| named.head == *head)
-            || self.has_corrected(tip, &self.last_entries(work)))
+        }
+        Ok(true)
     }
 
     /// Whether `tip` has each of these commits of a merged branch, apart from small corrections.
-    fn has_corrected(&self, tip: &str, entries: &[Entry]) -> bool {
-        !entries.is_empty()
-            && entries.iter().all(|Entry { change: [before, after], .. }| {
-                self.changed(before, after, &[]).is_ok_and(|files| !files.is_empty())
-                    && self.holds_as(tip, Some(before), after, Fidelity::Corrected).unwrap_or(false)
-            })
-    }
-
-    /// Whether the base has got the session's work since the merged branch did, even if it has edited or reverted it by now.
-    pub(super) fn has_picked(&self, target: &Target, work: &Work) -> Result<bool> {
-        let entries = Vec::from_iter(
-            target.entries.iter().filter(|entry| entry.work.tree_id == work.tree_id).cloned(),
-        );
-        let Some(last @ Entry { change: [before, after], .. }) = entries.last() else {
-            return Ok(false);
-        };
-        // Work that was reverted and merged again is in the history from the first time.
-        Ok(self.was_rebased(target, last)
-            || (self.holds_work(&target.base, work)? || self.has_corrected(&target.base, &entries))
-                && (!self.holds_work(before, work)?
-                    || self.has_lines(&target.base, before, after, Fidelity::Corrected)?))
+    pub(super) fn has_corrected(&self, tip: &str, entries: &[Entry]) -> Result<bool> {
+        for Entry { change: [before, after], .. } in entries {
+            let files = self.unless_gone(&[before, after], self.changed(before, after, &[]))?;
+            if files.is_none_or(|files| files.is_empty())
+                || !self.holds_as(tip, Some(before), after, Fidelity::Corrected)?
+            {
+                return Ok(false);
+            }
+        }
+        Ok(!entries.is_empty())
     }
 
     /// The merge base of the work and `tip`, if that descends from its base. `git merge-base` would walk the same history again for
     /// each branch.
     pub(super) fn fork(&self, tip: &str, Work { base, head, .. }: &Work) -> Result<Option<String>> {
-        if self.merge_base(tip, base)?.as_deref() != Some(base) {
+        if self.merge_base(tip, base)?.as_deref() != Some(&**base) {
             return Ok(None);
         }
         let since = |commit| {
             self.ask(&["rev-list", "--topo-order", "--boundary", commit, "--not", base, "--"])
         };
-        let (own, others) = (since(head)?, since(tip)?);
+        let own = since(head)?;
+        let others = since(tip)?;
         let shared = own.lines().find(|id| !id.starts_with('-') && others.contains(id));
-        Ok(shared.or(own.contains(base).then_some(base)).map(Into::into))
+        Ok(shared.or(own.contains(&**base).then_some(&**base)).map(Into::into))
     }
 
     pub(super) fn merge_base(&self, one: &str, other: &str) -> Result<Option<Rc<str>>> {
@@ -127,7 +106,7 @@ impl Repository {
     }
 
     /// Earlier commits count too, since later ones may have edited the same lines.
-    fn was_applied(
+    pub(super) fn was_applied(
         &self,
         tip: &str,
         from: Option<&str>,
@@ -174,21 +153,31 @@ impl Repository {
     }
 
     /// As [`Repository::has_content`], but a file may conflict if it has all of the change's lines. The user has kept both sides then.
-    fn has_lines(&self, commit: &str, from: &str, head: &str, fidelity: Fidelity) -> Result<bool> {
+    pub(super) fn has_lines(
+        &self,
+        commit: &str,
+        from: &str,
+        head: &str,
+        fidelity: Fidelity,
+    ) -> Result<bool> {
         let has_files = self.has_files(commit, from, head)?;
         if has_files || !self.can_merge {
             return Ok(has_files);
         }
-        let lines = |path: &String| self.lines_in(commit, from, head, path);
-        let is_resolved = |it: Lines| it.added > 0 && it.kept == it.added && !it.has_removed;
         let Some(conflicts) = self.only_conflicts(commit, from, head)? else { return Ok(false) };
-        if conflicts.iter().map(lines).all(is_resolved) {
+        let lines_of = |paths: &BTreeSet<String>| -> Result<Vec<Lines>> {
+            paths.iter().map(|path| self.lines_in(commit, from, head, path)).collect()
+        };
+        let is_resolved = |it: &Lines| it.added > 0 && it.kept == it.added && !it.has_removed;
+        if lines_of(&conflicts)?.iter().all(is_resolved) {
             return Ok(true);
         }
-        let files = self.changed(from, head, &[])?;
-        let all = files.iter().filter(|_| fidelity == Fidelity::Corrected).map(lines);
-        let (kept, added) =
-            all.fold((0, 0), |(kept, added), it| (kept + it.kept, added + it.added));
+        if fidelity == Fidelity::Intact {
+            return Ok(false);
+        }
+        let all = lines_of(&self.changed(from, head, &[])?)?;
+        let kept: usize = all.iter().map(|it| it.kept).sum();
+        let added: usize = all.iter().map(|it| it.added).sum();
         // Keep this strict: two unrelated tests may differ only in their name and one assertion.
         Ok(kept >= 4 && added - kept <= (added / 10).max(1))
     }
@@ -205,12 +194,12 @@ impl Repository {
         Ok(Some(merged.conflicts()).filter(|conflicts| changed.is_subset(conflicts)))
     }
 
-    fn lines_in(&self, commit: &str, from: &str, head: &str, path: &str) -> Lines {
-        let texts =
-            [from, head, commit].map(|version| self.text(version, path).unwrap_or_default());
+    fn lines_in(&self, commit: &str, from: &str, head: &str, path: &str) -> Result<Lines> {
+        let texts = self.texts([from, head, commit], path)?;
         let [old, new, now] = texts.each_ref().map(|text| text.lines().collect::<BTreeSet<_>>());
-        let (added, has_removed) = (&new - &old, !(&old - &new).is_disjoint(&now));
-        Lines { added: added.len(), kept: added.intersection(&now).count(), has_removed }
+        let added = &new - &old;
+        let has_removed = !(&old - &new).is_disjoint(&now);
+        Ok(Lines { added: added.len(), kept: added.intersection(&now).count(), has_removed })
     }
 
     /// Whether `commit` has the changed files exactly as `head` does. This needs no merge.
@@ -220,6 +209,11 @@ impl Repository {
 
     /// Whether applying a change to `commit` would add nothing.
     pub(super) fn has_content(&self, commit: &str, from: &str, head: &str) -> Result<bool> {
+        // Most results change files that the base has not touched since. They share the second question.
+        let files = self.changed(from, head, &[])?;
+        if !files.is_empty() && files.is_disjoint(&self.changed(from, commit, &[])?) {
+            return Ok(false);
+        }
         // Only a merge tells a renamed file from a deleted one.
         if !self.can_merge {
             return self.has_files(commit, from, head);

@@ -2,6 +2,7 @@
 
 use super::repository::Repository;
 use crate::domain::merge::Work;
+use crate::domain::work::ids::CommitId;
 use crate::worktree::branch::marker;
 use crate::worktree::{Result, WorktreeError, listed};
 
@@ -31,6 +32,9 @@ impl Repository {
         if let Some(commit) = &commit {
             git.run(["update-ref", &format!("{DISCARDED}{now:.0}/{}", work.tree_id), commit])?;
         }
+        self.expire(DISCARDED, now)?;
+        git.run(["update-ref", "--no-deref", "-d", &draft_reference(&work.tree_id)])?;
+        // This comes last, so that the branch is still there if a discard fails.
         if let Some((name, branch)) = branch {
             git.run([
                 "update-ref",
@@ -40,8 +44,6 @@ impl Repository {
                 &branch.tip,
             ])?;
         }
-        git.run(["update-ref", "--no-deref", "-d", &draft_reference(&work.tree_id)])?;
-        self.expire(DISCARDED, now)?;
         Ok((branch.map(|(name, _)| name.clone()), commit))
     }
 
@@ -78,10 +80,10 @@ impl Repository {
         &self,
         base_branch: &str,
         containing: Option<&str>,
-    ) -> Vec<(f64, String)> {
-        let mut kept = self.kept(SET_ASIDE, containing).unwrap_or_default();
+    ) -> Result<Vec<(f64, String)>> {
+        let mut kept = self.kept(SET_ASIDE, containing)?;
         kept.retain(|(at, name)| *name == format!("{SET_ASIDE}{at:.0}/{base_branch}"));
-        kept
+        Ok(kept)
     }
 
     /// Names the branches of other tasks that have built on the work, or have merged it in a repair.
@@ -98,11 +100,13 @@ impl Repository {
     }
 
     /// Brings back the branch of discarded work, with the commits that the user had added. Returns its tip.
-    pub(super) fn restore(&self, work: &Work) -> Result<String> {
+    pub(super) fn restore(&self, work: &Work) -> Result<CommitId> {
         let pattern = format!("{DISCARDED}*/{}", work.tree_id);
         let kept = self.git.text(["for-each-ref", "--format=%(objectname)", &pattern])?;
-        let is_later = |kept: &&str| self.git.is_ancestor(&work.head, kept).unwrap_or(false);
-        let head = kept.lines().last().filter(is_later).unwrap_or(&work.head);
+        let head = match kept.lines().last() {
+            Some(kept) if self.is_ancestor_if_present(&work.head, kept)? => kept,
+            _ => &work.head,
+        };
         if let Some(name) = work.branch.as_ref().filter(|name| !self.branches.contains_key(*name)) {
             let (reference, marker) = (format!("refs/heads/{name}"), marker(&work.tree_id));
             // A merge needs only the commit.
@@ -116,6 +120,6 @@ impl Repository {
                 "",
             ]);
         }
-        Ok(head.into())
+        Ok(CommitId::new(head))
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use crate::worktree::Result;
 use crate::worktree::disposable::LOCK_FILES;
 
 /// Longer lines are truncated, since they are passed to `git grep` as arguments.
@@ -60,12 +61,12 @@ impl Edits {
 
     /// Whether `other` overlaps enough to be a partial copy. The threshold is lower if they conflict, because the result has to
     /// leave the merged branch anyway.
-    pub fn overlaps(&self, other: &Edits, conflicts: impl Fn() -> bool) -> bool {
+    pub fn overlaps(&self, other: &Edits, conflicts: impl Fn() -> Result<bool>) -> Result<bool> {
         let total: usize = self.0.values().map(HashSet::len).sum();
         let shared = self.shared_with(other).len();
-        2 * shared > total
+        Ok(2 * shared > total
             || !self.copied_to(other).is_empty()
-            || shared >= 2 && 4 * shared >= total && conflicts()
+            || shared >= 2 && 4 * shared >= total && conflicts()?)
     }
 
     pub fn lines(&self) -> impl Iterator<Item = &String> {

@@ -5,12 +5,11 @@ use std::rc::Rc;
 
 use super::repository::Repository;
 use crate::domain::compat::stored_text::MERGE_SUBJECT;
-use crate::domain::describe::quoted;
 use crate::domain::merge::{Checked, Work, merged_branch};
 use crate::domain::title::TASK_TRAILER;
-use crate::domain::worktree::DiffStat;
+use crate::domain::work::ids::{CommitId, TaskId, WorkId};
 use crate::worktree::Result;
-use crate::worktree::diff::{between, fork_point};
+use crate::worktree::diff::fork_point;
 
 /// A box does not have the laptop's reflog. Instead these references, named `COMMIT/BASE`, record what a base had before each rebase.
 pub const REBASED: &str = "refs/leasehold/rebased/";
@@ -28,12 +27,12 @@ pub(super) const CHECKED: &str = "leasehold: ";
 #[derive(Debug, Clone)]
 pub(crate) struct Target {
     pub base_branch: String,
-    pub(super) base: String,
+    pub(super) base: CommitId,
     /// The tip of the merged branch, unless it is missing or the base has all of its content.
-    pub(super) tip: Option<String>,
+    pub(super) tip: Option<CommitId>,
     /// The commit of the base branch that `tip` is built on, if `tip` must be rebuilt: the base has dropped that commit, or has
     /// taken work that `tip` reverts. After a squash of a part of the merged branch, it is the end of that part.
-    pub(super) lost_base: Option<String>,
+    pub(super) lost_base: Option<CommitId>,
     /// Oldest first. A session has an entry for each time that it was merged.
     pub(super) entries: Vec<Entry>,
     /// The trailers that a rebase or an amend of the merged branch has removed.
@@ -61,10 +60,10 @@ fn work_of(line: &str) -> Option<Work> {
     let [tree_id, task_id, base, head, name] = parts.try_into().ok()?;
     (is_id(&base) && is_id(&head)).then(|| Work {
         name,
-        tree_id,
-        task_id,
-        base,
-        head,
+        tree_id: WorkId::new(tree_id),
+        task_id: TaskId::new(task_id),
+        base: CommitId::new(base),
+        head: CommitId::new(head),
         ..Work::default()
     })
 }
@@ -73,7 +72,7 @@ impl Entry {
     /// For work that has no merge commit of its own.
     pub fn of(work: Work) -> Entry {
         Entry {
-            change: [work.base.clone(), work.head.clone()],
+            change: [work.base.to_string(), work.head.to_string()],
             work,
             commit: None,
             is_unchecked: false,
@@ -87,7 +86,7 @@ pub(super) fn entries_in(commits: &str) -> (Vec<Entry>, Vec<Entry>) {
     let (mut merged, mut reverted) = (Vec::<Entry>::new(), Vec::new());
     for (commit, message) in commits.split('\0').filter_map(|text| text.split_once('\n')) {
         for tree_id in message.lines().filter_map(|line| line.strip_prefix(REVERT)) {
-            reverted.extend(merged.extract_if(.., |entry| entry.work.tree_id == tree_id));
+            reverted.extend(merged.extract_if(.., |entry| *entry.work.tree_id == *tree_id));
         }
         let mut entries: Vec<Entry> = message.lines().filter_map(work_of).map(Entry::of).collect();
         entries.iter_mut().for_each(|entry| entry.commit = Some(commit.into()));
@@ -108,8 +107,13 @@ fn is_id(text: &str) -> bool {
 
 impl Target {
     /// The latest version of a session's work that the merged branch holds.
-    pub(super) fn held(&self, tree_id: &str) -> Option<&Work> {
-        self.entries.iter().map(|entry| &entry.work).rfind(|work| work.tree_id == tree_id)
+    pub(super) fn held(&self, tree_id: &WorkId) -> Option<&Work> {
+        self.entries.iter().map(|entry| &entry.work).rfind(|work| work.tree_id == *tree_id)
+    }
+
+    /// The entries of all merged versions of a session's work.
+    pub(super) fn entries_of(&self, tree_id: &WorkId) -> Vec<Entry> {
+        self.entries.iter().filter(|entry| entry.work.tree_id == *tree_id).cloned().collect()
     }
 
     /// The latest merged work of each session.
@@ -119,18 +123,23 @@ impl Target {
     }
 
     pub(super) fn task_ids(&self) -> Vec<String> {
-        self.works().map(|work| work.task_id.clone()).collect()
+        self.works().map(|work| work.task_id.to_string()).collect()
     }
 }
 
 impl Repository {
-    /// Uses `HEAD` if the base is not a branch.
+    /// Whether [`Repository::target`] has a commit to compare with.
+    pub(super) fn has_base(&self, base_branch: &str) -> Result<bool> {
+        Ok(self.branches.contains_key(base_branch) || self.has("HEAD")?)
+    }
+
+    /// Reads what the merged branch of a base holds. Uses `HEAD` if the base is not a branch.
     pub(crate) fn target(&self, base_branch: &str) -> Result<Target> {
         let base = match self.branches.get(base_branch) {
             Some(branch) => branch.tip.clone(),
-            None => self.git.text(["rev-parse", "--verify", "HEAD"])?,
+            None => CommitId::new(self.git.text(["rev-parse", "--verify", "HEAD"])?),
         };
-        let mut target = Target {
+        let empty = Target {
             base_branch: base_branch.into(),
             base: base.clone(),
             tip: None,
@@ -139,57 +148,105 @@ impl Repository {
             lost_trailers: String::new(),
         };
         let Some(tip) = self.branches.get(&merged_branch(base_branch)).map(|it| &it.tip) else {
-            return Ok(target);
+            return Ok(empty);
         };
-        let log = |tip: &str, start: &str| self.log(tip, [&base, start]);
-        let mut commits = log(tip, &base)?;
-        let built_on = commits.lines().rev().find_map(|line| line.strip_prefix(BASE));
-        let built_on =
-            built_on.filter(|it| is_id(it) && self.git.is_ancestor(it, tip).unwrap_or(false));
-        let built_on = built_on.map(str::to_owned);
+        let mut target = Target { tip: Some(tip.clone()), ..empty.clone() };
+
+        let mut commits = self.log(tip, [&base, &base])?;
+        let built_on = self.built_on(tip, &commits)?;
         if let Some(built_on) = &built_on
-            && !self.git.is_ancestor(built_on, &base)?
-            // The user may have merged the rewritten base into it.
-            && (!self.git.is_ancestor(&base, tip)? || self.git.is_ancestor(&base, built_on)?)
+            && self.has_dropped(&base, built_on, tip)?
         {
-            commits = log(tip, built_on)?;
+            commits = self.log(tip, [&base, built_on])?;
             target.lost_base = Some(built_on.clone());
         }
-        let reverted;
-        (target.entries, reverted) = entries_in(&commits);
-        if reverted.iter().any(|it| self.git.is_ancestor(&it.work.head, &base).unwrap_or(false)) {
-            target.lost_base = built_on;
+        let (entries, reverted) = entries_in(&commits);
+        target.entries = entries;
+        for entry in reverted {
+            // Its revert would now undo work that the user has taken.
+            if self.is_ancestor_if_present(&entry.work.head, &base)? {
+                target.lost_base.clone_from(&built_on);
+            }
         }
         if self.holds(&base, target.lost_base.as_deref(), tip)? {
-            return Ok(Target { lost_base: None, entries: Vec::new(), ..target });
+            return Ok(empty);
         }
         if let Some(part) = self.squashed_part(&target, tip, &commits)? {
-            target.entries = entries_in(&log(tip, &part)?).0;
+            target.entries = entries_in(&self.log(tip, [&base, &part])?).0;
             target.lost_base = Some(part);
         }
-        let own = self.checked_tips(base_branch)?.into_iter().next().map(|(own, _)| own);
-        if let Some(own) = own.as_ref().filter(|own| *own != tip) {
-            let mut lost = entries_in(&log(own, &base)?).0;
-            lost.retain(|it| target.held(&it.work.tree_id).is_none() && !self.lacks(tip, &it.work));
-            target.lost_trailers = lost.iter().map(|entry| trailer(&entry.work)).collect();
-            target.entries.extend(lost.into_iter().map(|entry| Entry::of(entry.work)));
+        self.add_lost_entries(&mut target, tip)?;
+        if target.lost_base.is_none() && self.has_rebased_entry(&target)? {
+            target.lost_base = Some(CommitId::new(fork_point(&self.git, &base, tip)?));
         }
-        if target.lost_base.is_none()
-            && target.entries.iter().any(|it| self.was_rebased(&target, it))
-        {
-            target.lost_base = Some(fork_point(&self.git, &base, tip)?);
+        self.remove_undone_entries(&mut target, tip)?;
+        Ok(target)
+    }
+
+    /// The last commit of the base that the merged branch has taken in, by the trailers in its log.
+    fn built_on(&self, tip: &str, commits: &str) -> Result<Option<CommitId>> {
+        match commits.lines().rev().find_map(|line| line.strip_prefix(BASE)) {
+            Some(id) if is_id(id) && self.is_ancestor_if_present(id, tip)? => {
+                Ok(Some(CommitId::new(id)))
+            }
+            _ => Ok(None),
         }
-        // A later commit may have undone a result, such as a revert by hand.
-        let history = self.history(&base, tip)?;
+    }
+
+    /// Whether the base has dropped the commit that the merged branch is built on.
+    ///
+    /// ```text
+    /// main     A───B'        B was amended, or dropped in a rebase
+    ///           \
+    /// merged     B───W       `git merge` would bring B back
+    /// ```
+    fn has_dropped(&self, base: &str, built_on: &str, tip: &str) -> Result<bool> {
+        if self.is_ancestor(built_on, base)? {
+            return Ok(false);
+        }
+        // The user may have merged the rewritten base into the merged branch.
+        Ok(!self.is_ancestor(base, tip)? || self.is_ancestor(base, built_on)?)
+    }
+
+    /// Adds the results whose trailers a rebase or an amend of the merged branch has removed. Our last own tip still has them.
+    fn add_lost_entries(&self, target: &mut Target, tip: &CommitId) -> Result<()> {
+        let own = self.checked_tips(&target.base_branch)?.into_iter().next().map(|(own, _)| own);
+        let Some(own) = own.filter(|own| own != tip) else { return Ok(()) };
+        let mut lost = Vec::new();
+        for Entry { work, .. } in entries_in(&self.log(&own, [&target.base, &target.base])?).0 {
+            if target.held(&work.tree_id).is_none() && !self.lacks(tip, &work)? {
+                lost.push(work);
+            }
+        }
+        target.lost_trailers = lost.iter().map(trailer).collect();
+        target.entries.extend(lost.into_iter().map(Entry::of));
+        Ok(())
+    }
+
+    fn has_rebased_entry(&self, target: &Target) -> Result<bool> {
+        for entry in &target.entries {
+            if self.was_rebased(target, entry)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Removes the results that a later commit of the merged branch has undone, such as a revert by hand.
+    fn remove_undone_entries(&self, target: &mut Target, tip: &str) -> Result<()> {
+        let history = self.history(&target.base, tip)?;
         let is_edited_again = |file: &String| history.get(file).is_none_or(|edits| edits.len() > 1);
-        let undone = target.works().filter(|work| {
-            self.changed(&work.base, &work.head, &[])
-                .is_ok_and(|files| files.iter().all(is_edited_again))
-                && self.lacks(tip, work)
-        });
-        let undone: Vec<String> = undone.map(|work| work.tree_id.clone()).collect();
+        let mut undone = Vec::new();
+        for work @ Work { base, head, .. } in target.works() {
+            let files = self.unless_gone(&[base, head], self.changed(base, head, &[]))?;
+            if files.is_some_and(|files| files.iter().all(is_edited_again))
+                && self.lacks(tip, work)?
+            {
+                undone.push(work.tree_id.clone());
+            }
+        }
         target.entries.retain(|entry| !undone.contains(&entry.work.tree_id));
-        Ok(Target { tip: Some(tip.clone()), ..target })
+        Ok(())
     }
 
     /// The id and the message of each commit on the first-parent line of `tip` that `others` lack. Oldest first.
@@ -199,41 +256,44 @@ impl Repository {
     }
 
     /// Whether the base branch had the commit of an entry until a rebase. Only its reflog tells a dropped commit from a new one.
-    pub(super) fn was_rebased(
-        &self,
-        Target { base, base_branch, .. }: &Target,
-        entry: &Entry,
-    ) -> bool {
-        let reference = format!("refs/heads/{base_branch}");
-        let log = self
-            .ask(&["log", "--walk-reflogs", "-100", "--format=%H %gs", &reference, "--"])
-            .unwrap_or_default();
+    pub(super) fn was_rebased(&self, target: &Target, entry: &Entry) -> Result<bool> {
+        let Some(commit) = &entry.commit else { return Ok(false) };
+        let log = self.reflog(&target.base_branch, &["-100", "--format=%H %gs"])?;
         let rebases =
             log.lines().zip(log.lines().skip(1)).filter(|(new, _)| new.contains(" (finish): "));
-        let pattern = format!("{REBASED}*/{base_branch}");
-        let mirrored =
-            self.ask(&["for-each-ref", "--format=%(objectname)", &pattern]).unwrap_or_default();
-        let tips = rebases.filter_map(|(_, old)| old.split(' ').next()).chain(mirrored.lines());
-        let tips = Vec::from_iter(tips);
-        let lost = || self.ask(&[&["rev-list"], &tips[..], &["--not", base, "--"]].concat());
-        !tips.is_empty()
-            && entry.commit.as_ref().is_some_and(|id| lost().is_ok_and(|lost| lost.contains(id)))
+        let pattern = format!("{REBASED}*/{}", target.base_branch);
+        let mirrored = self.ask(&["for-each-ref", "--format=%(objectname)", &pattern])?;
+        let old_tips = rebases.filter_map(|(_, old)| old.split(' ').next()).chain(mirrored.lines());
+        let old_tips = Vec::from_iter(old_tips);
+        if old_tips.is_empty() {
+            return Ok(false);
+        }
+        let list = ["rev-list", "--ignore-missing"];
+        let lost = self.ask(&[&list, &old_tips[..], &["--not", &target.base, "--"]].concat())?;
+        Ok(lost.contains(commit))
+    }
+
+    /// The reflog of a branch, newest first. It is empty if there is no such branch.
+    fn reflog(&self, branch: &str, options: &[&str]) -> Result<Rc<str>> {
+        if !self.branches.contains_key(branch) {
+            return Ok(Rc::default());
+        }
+        let reference = format!("refs/heads/{branch}");
+        self.ask(&[&["log", "--walk-reflogs"], options, &[&reference, "--"]].concat())
     }
 
     /// The entries that the work had in the last merged branch that held it.
-    pub(super) fn last_entries(&self, work: &Work) -> Vec<Entry> {
-        let mut entries = self.last_offered(work);
+    pub(super) fn last_entries(&self, work: &Work) -> Result<Vec<Entry>> {
+        let mut entries = self.last_offered(work)?;
         entries.retain(|entry| entry.work.tree_id == work.tree_id);
-        entries
+        Ok(entries)
     }
 
     /// As [`Repository::last_entries`], including the entries of other work.
-    pub(super) fn last_offered(&self, Work { merged_tip, base, .. }: &Work) -> Vec<Entry> {
-        let log = merged_tip
-            .as_ref()
-            .and_then(|tip| self.log(tip, [base, base]).ok())
-            .unwrap_or_default();
-        entries_in(&log).0
+    pub(super) fn last_offered(&self, Work { merged_tip, base, .. }: &Work) -> Result<Vec<Entry>> {
+        let Some(tip) = merged_tip else { return Ok(Vec::new()) };
+        let log = self.unless_gone(&[tip, base], self.log(tip, [base, base]))?;
+        Ok(entries_in(&log.unwrap_or_default()).0)
     }
 
     /// The latest commit of a merged branch whose content the base has got since it was last taken in.
@@ -242,42 +302,43 @@ impl Repository {
         Target { base, lost_base, .. }: &Target,
         tip: &str,
         commits: &str,
-    ) -> Result<Option<String>> {
-        if self.git.is_ancestor(base, tip)? {
+    ) -> Result<Option<CommitId>> {
+        if self.is_ancestor(base, tip)? {
             return Ok(None);
         }
         for (commit, message) in commits.rsplit('\0').filter_map(|text| text.split_once('\n')) {
             if message.contains(MERGE) && self.holds(base, lost_base.as_deref(), commit)? {
-                return Ok(Some(commit.into()));
+                return Ok(Some(CommitId::new(commit)));
             }
         }
         Ok(None)
     }
 
     /// The commits to which merges have moved a merged branch, each with the result of its checks. Newest first.
-    fn checked_tips(&self, base_branch: &str) -> Result<Vec<(String, Checked)>> {
-        let reference = format!("refs/heads/{}", merged_branch(base_branch));
-        let log = self.ask(&["log", "--walk-reflogs", "--format=%H %gs", &reference, "--"])?;
-        let entries = log.lines().filter_map(|line| line.split_once(' '));
-        Ok(entries
-            .filter_map(|(id, text)| Some((id.into(), Checked::parse(text.strip_prefix(CHECKED)?))))
-            .collect())
+    fn checked_tips(&self, base_branch: &str) -> Result<Vec<(CommitId, Checked)>> {
+        let log = self.reflog(&merged_branch(base_branch), &["--format=%H %gs"])?;
+        let tip = |line: &str| {
+            let (id, text) = line.split_once(' ')?;
+            Some((CommitId::new(id), Checked::parse(text.strip_prefix(CHECKED)?)))
+        };
+        Ok(log.lines().filter_map(tip).collect())
     }
 
     /// Whether the merged branch has a repair from before 0.8.0. Those exist only in merge commits, which a rebase drops.
-    pub(super) fn has_legacy_repair(&self, target: &Target) -> bool {
-        let legacy = target.entries.iter().filter(|entry| entry.is_legacy);
-        legacy
-            .map(|entry| &entry.change)
-            .any(|[before, after]| self.has_edited_merge(before, after).unwrap_or(false))
+    pub(super) fn has_legacy_repair(&self, target: &Target) -> Result<bool> {
+        for Entry { change: [before, after], is_legacy, .. } in &target.entries {
+            if *is_legacy && self.has_edited_merge(before, after)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Whether a discard has ever reverted the work. A merged branch that became empty has that only in its reflog.
-    pub(super) fn was_taken_out(&self, target: &Target, work: &Work) -> bool {
-        let reference = format!("refs/heads/{}", merged_branch(&target.base_branch));
+    pub(super) fn was_taken_out(&self, target: &Target, work: &Work) -> Result<bool> {
         let trailer = format!("--grep={REVERT}{}", work.tree_id);
-        self.ask(&["log", "--walk-reflogs", "-1", "--format=%H", &trailer, &reference, "--"])
-            .is_ok_and(|found| !found.is_empty())
+        let options = ["-1", "--format=%H", &trailer];
+        Ok(!self.reflog(&merged_branch(&target.base_branch), &options)?.is_empty())
     }
 
     /// The result of the checks at the tip of a merged branch. `None` if somebody else has moved it there.
@@ -285,37 +346,6 @@ impl Repository {
         let Some(tip) = &target.tip else { return Ok(None) };
         let mut tips = self.checked_tips(&target.base_branch)?.into_iter();
         Ok(tips.find(|(id, _)| id == tip).map(|(_, checked)| checked))
-    }
-
-    /// The result of a merged branch's checks, its size, and a warning if the base has moved on.
-    pub(crate) fn summary(
-        &self,
-        target: &Target,
-    ) -> Result<(Option<Checked>, DiffStat, Option<String>)> {
-        let Target { base, base_branch, .. } = target;
-        let tip = target.tip.as_ref().unwrap_or(base);
-        let rebuild = || {
-            let open = target.works().filter(|work| !self.is_partly_taken(target, work)).last();
-            let name = open.map_or("TASK".into(), |work| quoted(&work.name));
-            format!("so rebuild it first with `leasehold merge {name}`")
-        };
-        let warning = if target.lost_base.is_some()
-            || target.works().any(|work| self.is_partly_taken(target, work))
-        {
-            Some(format!("{base_branch} was rewritten or has a part of it, {}", rebuild()))
-        } else if self.has_legacy_repair(target) {
-            Some(format!("a rebase would drop a repair of an earlier release, {}", rebuild()))
-        } else if self.git.is_ancestor(base, tip)? {
-            None
-        } else if self.can_merge && !self.merge(None, [base, tip])?.is_clean {
-            Some(format!(
-                "it conflicts with new commits of {base_branch}; discard what you have taken, and rebuild it with `leasehold merge TASK`"
-            ))
-        } else {
-            Some(format!("it lacks new commits of {base_branch}"))
-        };
-        let stat = between(&self.git, base, tip, 0)?.decoded().stat;
-        Ok((self.checked(target)?, stat, warning))
     }
 
     /// The task ids in the trailers of all commits since this Unix time, on any branch.
@@ -352,7 +382,7 @@ impl Repository {
     /// The commit that has taken work out of the history of `commit`, unless a later one has merged it again.
     pub(super) fn revert_of(&self, work: &Work, commit: &str) -> Result<Option<String>> {
         let log = self.trailers_since(work, commit)?;
-        let latest = log.split('\0').find(|text| text.contains(&work.tree_id));
+        let latest = log.split('\0').find(|text| text.contains(&*work.tree_id));
         // The message of a squash may quote both.
         Ok(latest
             .filter(|text| !text.contains(MERGE))

@@ -2,6 +2,8 @@
 //!
 //! Commit trailers on the merged branch list the merged tasks (`ledger.rs`). This makes merges idempotent, and keeps the list
 //! correct when the user resets or deletes the branch.
+//!
+//! An error of git is never an answer here. It goes up to the caller, which shows "unknown" or tries again later.
 
 mod adjacent;
 mod advance;
@@ -11,18 +13,23 @@ mod commits;
 mod content;
 mod discard;
 mod edits;
+mod evidence;
 mod ledger;
+mod locating;
 mod part;
 mod repair;
 mod replay;
 mod repository;
+mod restart;
 mod revert;
-mod standing;
+mod summary;
 
 pub(crate) use candidate::Foundation;
 pub(crate) use change::live_diff;
 pub(crate) use commits::Logged;
 pub use ledger::REBASED;
+pub(crate) use ledger::Target;
+pub(crate) use locating::{BranchFacts, Search};
 pub(crate) use replay::{Omitted, Replayed};
 pub(crate) use repository::Repository;
-pub(crate) use standing::Standing;
+pub(crate) use summary::{BranchSummary, Misfit, Seat};

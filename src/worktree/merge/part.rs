@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use super::edits::Edits;
 use super::ledger::{Entry, Target};
-use super::repository::{Merged, Repository};
+use super::repository::Repository;
 use crate::domain::merge::Work;
 use crate::worktree::Result;
 
@@ -20,33 +20,23 @@ const MAX_PATCH_BYTES: usize = 8 << 20;
 const MAX_SEARCHED: usize = 200;
 
 impl Repository {
-    /// Whether the base has a part of this version of the work, but not enough to count as taken.
-    pub(super) fn is_partly_taken(&self, target: &Target, work: &Work) -> bool {
-        self.can_merge
-            && target.held(&work.tree_id).is_none_or(|held| held.head == work.head)
-            && self.has_part(target, work)
-            && !self.is_taken(target, work, false).unwrap_or(true)
-    }
-
-    /// Merges the rest of partly taken work into the base. `None` for other work.
-    pub(super) fn rest(&self, target: &Target, work: &Work) -> Result<Option<Merged>> {
-        let apply =
-            || self.merge(Some(&self.remainder(target, work).base), [&target.base, &work.head]);
-        self.is_partly_taken(target, work).then(apply).transpose()
-    }
-
     /// Whether commits that the merged branch has not yet taken in overlap with the work, without containing all of it.
-    pub(super) fn has_part(&self, target: &Target, work: &Work) -> bool {
-        let (tip, offered) = match target.held(&work.tree_id) {
-            Some(_) => (&target.tip, target.entries.clone()),
-            None => (&work.merged_tip, self.last_offered(work)),
-        };
+    pub(super) fn has_part(&self, target: &Target, work: &Work) -> Result<bool> {
+        let is_held = target.held(&work.tree_id).is_some();
+        let tip = if is_held { &target.tip } else { &work.merged_tip };
+        let Some(tip) = tip.as_ref().filter(|_| self.can_merge) else { return Ok(false) };
         let base = &target.base;
-        let fork = tip.as_ref().and_then(|tip| self.merge_base(base, tip).ok()?);
-        let Some(fork) = fork.filter(|fork| **fork != **base) else { return false };
+        let fork = self.unless_gone(&[tip], self.merge_base(base, tip))?.flatten();
+        let Some(fork) = fork.filter(|fork| **fork != **base) else { return Ok(false) };
+        let offered = if is_held { target.entries.clone() } else { self.last_offered(work)? };
         let (own, others): (Vec<_>, Vec<_>) =
             offered.iter().partition(|entry| entry.work.tree_id == work.tree_id);
-        own.iter().any(|entry| self.has_overlap([&fork, base], entry, &others).unwrap_or(false))
+        for entry in own {
+            if self.has_overlap([&fork, base], entry, &others)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     fn has_overlap(
@@ -55,15 +45,17 @@ impl Repository {
         entry: &Entry,
         others: &[&Entry],
     ) -> Result<bool> {
-        let edits_of =
-            |Entry { change: [before, after], .. }: &Entry| self.edits(&["diff", before, after]);
-        let ([before, after], mut own) =
-            (&entry.change, Edits::clone(&*edits_of(entry)?).distinctive());
+        let edits_of = |Entry { change: [before, after], .. }: &Entry| {
+            let edits = self.unless_gone(&[before, after], self.edits(&["diff", before, after]));
+            edits.map(Option::unwrap_or_default)
+        };
+        let [before, after] = &entry.change;
+        let mut own = Edits::clone(&*edits_of(entry)?).distinctive();
         // Read each commit rather than the net diff, which would miss lines that were reverted later.
         let range = format!("{fork}..{base}");
         let gained = self.edits(&["log", "--first-parent", "--format=", MAX_COMMITS, &range])?;
-        let conflicts = || self.apply(base, before, after).is_ok_and(|it| !it.is_clean);
-        if !own.overlaps(&gained, conflicts) || self.holds(base, Some(before), after)? {
+        let conflicts = || Ok(!self.apply(base, before, after)?.is_clean);
+        if !own.overlaps(&gained, conflicts)? || self.holds(base, Some(before), after)? {
             return Ok(false);
         }
         // Ignore lines that could have come from another result or an existing file, such as a license header.
@@ -79,7 +71,7 @@ impl Repository {
             common.extend(known.lines().map(|text| format!("+{text}")));
         }
         own.remove(&common);
-        Ok(own.overlaps(&gained, conflicts))
+        own.overlaps(&gained, conflicts)
     }
 
     /// Parses the patch that a git command prints. Cached, because many results need the same one.

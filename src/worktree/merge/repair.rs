@@ -10,6 +10,7 @@ use super::discard::draft_reference;
 use super::repository::{Repository, path_of};
 use crate::domain::merge::Work;
 use crate::domain::title::TASK_TRAILER;
+use crate::domain::work::ids::{CommitId, WorkId};
 use crate::process::temp_file::OwnedFile;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Merging, Tree};
@@ -34,17 +35,20 @@ impl Tree {
         let (mut target, record) = (repository.target(base_branch)?, &self.record);
         let onto = match drafted.clone() {
             Some(onto) => onto,
-            None => repository.with_base(&mut target)?.or(target.tip.clone()).unwrap_or_default(),
+            None => {
+                let updated = repository.with_base(&mut target)?;
+                updated.or(target.tip.as_deref().map(Into::into)).unwrap_or_default()
+            }
         };
         let work = Work {
             name: "this task".into(),
-            tree_id: record.tree_id.clone(),
-            base: record.base.clone(),
-            head: record.head.clone(),
+            tree_id: WorkId::new(&record.tree_id),
+            base: CommitId::new(&record.base),
+            head: CommitId::new(&record.head),
             earlier: earlier.earlier.clone(),
             ..Work::default()
         };
-        let work = repository.remainder(&target, &work);
+        let work = repository.remainder(&target, &work)?;
         let merged = repository.combine(&target, &onto, &work, foundations, true)?.merged;
         let mut conflicts = merged.conflicts();
         if drafted.is_some() {
@@ -56,14 +60,14 @@ impl Tree {
                     .filter(|it| it.contains('~')),
             );
         }
-        let works = target
-            .works()
-            .filter(|it| it.tree_id != work.tree_id)
+        let mut works = Vec::new();
+        for other in target.works().filter(|it| it.tree_id != work.tree_id) {
             // Work that was merged after the draft was saved must not count as removed.
-            .filter(|it| drafted.is_none() || !repository.lacks(&onto, it))
-            .chain([&work])
-            .cloned()
-            .collect();
+            if drafted.is_none() || !repository.lacks(&onto, other)? {
+                works.push(other.clone());
+            }
+        }
+        works.push(work);
         let mut merging =
             Merging { works, onto, conflicts, files: merged.files, stages: merged.stages };
         if drafted.is_some() {
@@ -114,14 +118,13 @@ impl Tree {
         let mut paths = repository.new_markers(&merging.onto, files)?;
         // This line also underlines headings, so it counts only beyond those of both sides.
         for path in &merging.conflicts {
-            let [now, ours, theirs] = [files, &self.record.head, &merging.onto].map(|version| {
-                let text = repository.text(version, path).unwrap_or_default();
-                text.lines().filter(|line| line.trim_end() == "=======").count()
-            });
+            let texts = repository.texts([files, &self.record.head, &merging.onto], path)?;
+            let [now, ours, theirs] =
+                texts.map(|text| text.lines().filter(|line| line.trim_end() == "=======").count());
             // git moves a file that is in the way of a directory to `NAME~COMMIT`.
             let is_moved =
                 path.rsplit_once('~').is_some_and(|(_, id)| id.len() == merging.onto.len());
-            let is_left = is_moved && repository.text(files, path).is_some();
+            let is_left = is_moved && repository.text(files, path)?.is_some();
             paths.extend((is_left || now > ours + theirs).then(|| path.clone()));
         }
         Ok(paths)
@@ -136,12 +139,13 @@ impl Tree {
         let is_merged = git.is_ancestor(onto, &commit)?;
         let commit = if self.markers(&merging, &commit)?.is_empty() {
             if is_merged {
-                let undone = merging.works.iter().filter(|work| repository.lacks(&commit, work));
-                let undone = listed(undone.map(|work| &work.name))
-                    .map(|it| format!("it removed the work of {it}"));
-                self.record
-                    .warnings
-                    .extend(self.one_sided(&repository, &merging, &commit).or(undone));
+                let mut undone = Vec::new();
+                for work in &merging.works {
+                    undone.extend(repository.lacks(&commit, work)?.then_some(&work.name));
+                }
+                let undone = listed(undone).map(|it| format!("it removed the work of {it}"));
+                let one_sided = self.one_sided(&repository, &merging, &commit)?;
+                self.record.warnings.extend(one_sided.or(undone));
                 self.record.base.clone_from(onto);
             }
             if commit != head {
@@ -187,20 +191,25 @@ impl Tree {
         repository: &Repository,
         merging: &Merging,
         commit: &str,
-    ) -> Option<String> {
-        let is_one_sided = |path: &&String| {
-            let [now, ours, theirs, base] =
-                [commit, &self.record.head, &merging.onto, &self.record.base]
-                    .map(|version| repository.text(version, path));
+    ) -> Result<Option<String>> {
+        let mut paths = Vec::new();
+        for path in &merging.conflicts {
+            let now = repository.text(commit, path)?;
+            let ours = repository.text(&self.record.head, path)?;
+            let theirs = repository.text(&merging.onto, path)?;
+            let base = repository.text(&self.record.base, path)?;
             let known: HashSet<&str> =
                 now.iter().chain(&base).flat_map(|text| text.lines()).collect();
             let is_lost = |side: &Option<String>| {
                 side.as_ref().is_none_or(|text| text.lines().any(|line| !known.contains(line)))
             };
-            ours != theirs && (now == ours && is_lost(&theirs) || now == theirs && is_lost(&ours))
-        };
-        let names = listed(merging.conflicts.iter().filter(is_one_sided))?;
-        Some(format!("it kept only one side of the conflict in {names}"))
+            if ours != theirs
+                && (now == ours && is_lost(&theirs) || now == theirs && is_lost(&ours))
+            {
+                paths.push(path);
+            }
+        }
+        Ok(listed(paths).map(|names| format!("it kept only one side of the conflict in {names}")))
     }
 
     pub(super) fn drop_draft(&self) -> Result<()> {

@@ -5,6 +5,7 @@ use super::repository::Repository;
 use crate::domain::compat::stored_text::MERGE_SUBJECT;
 use crate::domain::merge::{Work, merged_branch};
 use crate::domain::title::{TASK_TRAILER, TRAILER};
+use crate::domain::work::ids::{CommitId, WorkId};
 use crate::worktree::Result;
 use crate::worktree::diff::fork_point;
 
@@ -32,29 +33,29 @@ impl Repository {
     /// Returns the merged branch with the base's new commits. `None` if they conflict.
     pub(super) fn with_base(&self, target: &mut Target) -> Result<Option<String>> {
         let Target { base, base_branch, mut lost_base, tip, .. } = target.clone();
-        let Some(tip) = tip else { return Ok(Some(base)) };
-        let (tip, name) = (self.with_trailers(target, &tip)?, merged_branch(&base_branch));
-        if lost_base.is_none() && self.has_legacy_repair(target) {
-            lost_base = Some(fork_point(&self.git, &base, &tip)?);
+        let Some(tip) = tip else { return Ok(Some(base.to_string())) };
+        let tip = self.with_trailers(target, &tip)?;
+        let name = merged_branch(&base_branch);
+        if lost_base.is_none() && self.has_legacy_repair(target)? {
+            lost_base = Some(CommitId::new(fork_point(&self.git, &base, &tip)?));
         }
         if lost_base.is_none() && self.git.is_ancestor(&base, &tip)? {
             return Ok(Some(tip));
         }
         let mut merged = self.merge(lost_base.as_deref(), [&tip, &base])?;
         // The user may have picked a result, and edited, moved or reverted it since.
-        let picked = self.picked(target);
-        let is_copied = |work: &&Work| {
-            let is_shared = || {
-                [&base, &tip]
-                    .iter()
-                    .all(|side| self.git.is_ancestor(&work.head, side).unwrap_or(false))
-            };
-            picked.contains(&work.tree_id) && !is_shared()
-        };
-        let copied = Vec::from_iter(target.works().filter(is_copied).map(|work| &work.tree_id));
+        let picked = self.picked(target)?;
+        let mut copied = Vec::new();
+        for work in target.works().filter(|work| picked.contains(&work.tree_id)) {
+            let is_shared = self.is_ancestor_if_present(&work.head, &base)?
+                && self.is_ancestor_if_present(&work.head, &tip)?;
+            if !is_shared {
+                copied.push(&work.tree_id);
+            }
+        }
         if !copied.is_empty() {
             let rest = self.without(target, &tip, &copied)?;
-            let fork = lost_base.get_or_insert(fork_point(&self.git, &base, &tip)?);
+            let fork = lost_base.get_or_insert(CommitId::new(fork_point(&self.git, &base, &tip)?));
             merged = self.merge(Some(fork), [&rest.files, &base])?;
             merged.is_clean &= rest.is_clean;
         }
@@ -68,9 +69,12 @@ impl Repository {
         target.entries.retain(|entry| !picked.contains(&entry.work.tree_id));
         let mut omitted = Omitted::default();
         let last =
-            self.replay(target, &mut omitted)?.pop().map_or(base.clone(), |last| last.commit);
+            self.replay(target, &mut omitted)?.pop().map_or(base.to_string(), |last| last.commit);
         // The branch may merge as a whole although a result does not by itself.
-        let rest = target.entries.iter().filter(|entry| omitted.keys.contains(&entry.work.tree_id));
+        let rest = target
+            .entries
+            .iter()
+            .filter(|entry| omitted.keys.contains(&entry.work.tree_id.to_string()));
         let trailers: String = rest.map(|entry| trailer(&entry.work)).collect();
         if trailers.is_empty() && self.files_of(&last)? == merged.files {
             return Ok(Some(last));
@@ -90,14 +94,6 @@ impl Repository {
         }
     }
 
-    /// The ids of the work in a merged branch that the user has taken, or taken a part of.
-    pub(crate) fn picked(&self, target: &Target) -> Vec<String> {
-        let picked = target.works().filter(|work| {
-            self.has_picked(target, work).unwrap_or(false) || self.has_part(target, work)
-        });
-        picked.map(|work| work.tree_id.clone()).collect()
-    }
-
     /// Commits the results of a merged branch, and the user's commits there, on its base. What conflicts is added to `omitted`.
     pub(crate) fn replay(&self, target: &Target, omitted: &mut Omitted) -> Result<Vec<Replayed>> {
         let Target { base, tip: Some(tip), lost_base, entries, .. } = target else {
@@ -108,7 +104,7 @@ impl Repository {
             let entries = entries.iter().filter(|entry| entry.commit.as_deref() == id);
             let step = |it: &Entry| {
                 (
-                    it.work.tree_id.clone(),
+                    it.work.tree_id.to_string(),
                     it.change.clone(),
                     replayed_message(it, message, base, omitted),
                 )
@@ -131,8 +127,8 @@ impl Repository {
             if omitted.keys.contains(&key) {
                 continue;
             }
-            let (onto, work) =
-                (done.last().map_or(base, |last| &last.commit), target.held(&key).cloned());
+            let onto = done.last().map_or(&**base, |last| &last.commit);
+            let work = target.held(&WorkId::new(&key)).cloned();
             let merged = self.apply_closely(onto, &before, &after)?;
             if !merged.is_clean {
                 let has_earlier_version = done.iter().any(|step| step.key == key);
@@ -155,6 +151,10 @@ fn replayed_message(entry: &Entry, old: &str, base: &str, omitted: &Omitted) -> 
     let own = old.split_once(TASK_TRAILER).filter(|_| old.matches(MERGE).count() == 1);
     let text =
         own.map_or_else(|| format!("{MERGE_SUBJECT}{}\n\n", work.name), |(text, _)| text.into());
-    let mark = if *is_unchecked || omitted.checks.contains(&work.task_id) { UNCHECKED } else { "" };
+    let mark = if *is_unchecked || omitted.checks.contains(&work.task_id.to_string()) {
+        UNCHECKED
+    } else {
+        ""
+    };
     format!("{text}{TASK_TRAILER}{}\n{}{BASE}{base}\n{mark}", work.task_id, trailer(work))
 }

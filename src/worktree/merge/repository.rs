@@ -12,6 +12,7 @@ use std::rc::Rc;
 
 use super::edits::Edits;
 use crate::domain::merge::{Work, merged_branch};
+use crate::domain::work::ids::CommitId;
 use crate::process::login::temp_dir;
 use crate::worktree::branch::owns;
 use crate::worktree::commit::with_identity;
@@ -29,11 +30,14 @@ pub(crate) struct Repository {
     lenient_drivers: Vec<String>,
     pub(super) common_dir: PathBuf,
     pub(super) branches: HashMap<String, Branch>,
+    /// The same as git has listed them. While this text stays the same, so does every answer about them.
+    pub(crate) listing: String,
     /// Whether git has `merge-tree --write-tree`.
     pub(super) can_merge: bool,
     /// The answers of [`Repository::ask`], by its arguments.
     known: RefCell<HashMap<String, Rc<str>>>,
     pub(super) histories: RefCell<HashMap<String, Rc<History>>>,
+    merges: RefCell<HashMap<String, Merged>>,
     pub(super) edits: RefCell<HashMap<String, Rc<Edits>>>,
     author: OnceCell<Git>,
 }
@@ -42,12 +46,13 @@ pub(crate) struct Repository {
 pub(super) type History = HashMap<String, Vec<(usize, String)>>;
 
 pub(super) struct Branch {
-    pub tip: String,
+    pub tip: CommitId,
     /// The directory in which it is checked out.
     pub checkout: Option<String>,
 }
 
 /// The result of a merge. With conflicts, its files have markers.
+#[derive(Clone)]
 pub(super) struct Merged {
     /// The id of the tree object.
     pub files: String,
@@ -114,7 +119,8 @@ impl Repository {
         let format = "--format=%(refname:lstrip=2) %(objectname) %(worktreepath)";
         let branch = |line: &str| {
             let mut parts = line.splitn(3, ' ').map(str::to_owned);
-            let (name, tip) = (parts.next()?, parts.next()?);
+            let name = parts.next()?;
+            let tip = CommitId::new(parts.next()?);
             Some((name, Branch { tip, checkout: parts.next().filter(|path| !path.is_empty()) }))
         };
         let listed = git.text(["for-each-ref", format, "refs/heads"])?;
@@ -123,14 +129,20 @@ impl Repository {
         Ok(Repository {
             can_merge: numbers.take(2).ge([2, 38]),
             branches: listed.lines().filter_map(branch).collect(),
+            listing: listed,
             git,
             lenient_drivers,
             common_dir,
             known: RefCell::default(),
             histories: RefCell::default(),
+            merges: RefCell::default(),
             edits: RefCell::default(),
             author: OnceCell::new(),
         })
+    }
+
+    pub(crate) fn has_branch(&self, name: &str) -> bool {
+        self.branches.contains_key(name)
     }
 
     /// Tells clones apart. It is the same on all hosts that mount the repository.
@@ -145,7 +157,7 @@ impl Repository {
         if !self.can_merge {
             Some(("git is older than 2.38".into(), "upgrade git, or merge by hand"))
         } else if !self.branches.contains_key(base_branch) {
-            let advice = "start from a local branch (--base), or merge by hand";
+            let advice = "merge with --into BRANCH, or start from a local branch (--base)";
             Some((format!("the base {base_branch} is not a branch"), advice))
         } else {
             let other =
@@ -213,7 +225,13 @@ impl Repository {
             .lenient_drivers
             .iter()
             .fold(self.git.clone(), |git, key| git.setting(key, TEXT_MERGE));
-        self.merge_with(&git, Some(from), [onto, to])
+        let key = format!("{from}..{to} onto {onto}");
+        if let Some(known) = self.merges.borrow().get(&key) {
+            return Ok(known.clone());
+        }
+        let merged = self.merge_with(&git, Some(from), [onto, to])?;
+        self.merges.borrow_mut().insert(key, merged.clone());
+        Ok(merged)
     }
 
     fn merge_with(&self, git: &Git, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
@@ -240,11 +258,44 @@ impl Repository {
     }
 
     pub(super) fn files_of(&self, commit: &str) -> Result<String> {
-        self.git.text(["rev-parse", "--verify", &format!("{commit}^{{tree}}")])
+        let tree = format!("{commit}^{{tree}}");
+        let find = || self.git.text(["rev-parse", "--verify", &tree]);
+        Ok(self.once(tree.clone(), find)?.to_string())
     }
 
     pub(super) fn has(&self, commit: &str) -> Result<bool> {
-        Ok(self.git.resolve(&format!("{commit}^{{commit}}"))?.is_some())
+        if self.branches.values().any(|branch| *branch.tip == *commit) {
+            return Ok(true);
+        }
+        let commit = format!("{commit}^{{commit}}");
+        Ok(!self
+            .ask(&["rev-parse", "--quiet", "--verify", "--end-of-options", &commit])?
+            .is_empty())
+    }
+
+    /// Whether `commit` is `descendant` or part of its history.
+    pub(super) fn is_ancestor(&self, commit: &str, descendant: &str) -> Result<bool> {
+        let find = || Ok(self.git.is_ancestor(commit, descendant)?.to_string());
+        Ok(&*self.once(format!("{commit} before {descendant}"), find)? == "true")
+    }
+
+    /// As [`Repository::is_ancestor`]. A commit that is gone is in no history.
+    pub(super) fn is_ancestor_if_present(&self, commit: &str, descendant: &str) -> Result<bool> {
+        let answer = self.is_ancestor(commit, descendant);
+        Ok(self.unless_gone(&[commit, descendant], answer)?.unwrap_or(false))
+    }
+
+    /// Tells two causes of an error apart. The store and the trailers may name commits that git has pruned, or that this clone
+    /// never had. If one of `commits` is such, the question has no answer. Any other error stays one.
+    pub(super) fn unless_gone<T>(&self, commits: &[&str], answer: Result<T>) -> Result<Option<T>> {
+        if answer.is_err() {
+            for commit in commits {
+                if !self.has(commit)? {
+                    return Ok(None);
+                }
+            }
+        }
+        answer.map(Some)
     }
 
     /// The paths that differ. `options` are those of `git diff-tree`.
@@ -260,8 +311,28 @@ impl Repository {
     }
 
     /// The text of a file, or `None` if that version lacks it.
-    pub(super) fn text(&self, version: &str, path: &str) -> Option<String> {
-        self.git.text(["cat-file", "blob", &format!("{version}:{path}")]).ok()
+    pub(super) fn text(&self, version: &str, path: &str) -> Result<Option<String>> {
+        let error = match self.git.text(["cat-file", "blob", &format!("{version}:{path}")]) {
+            Ok(text) => return Ok(Some(text)),
+            Err(error) => error,
+        };
+        // git reports a missing file like any other error.
+        let git = self.git.clone().variable("GIT_LITERAL_PATHSPECS", "1");
+        let entry = git.text(["ls-tree", "--full-tree", version, "--", path])?;
+        if entry.split(' ').nth(1) == Some("blob") { Err(error) } else { Ok(None) }
+    }
+
+    /// The texts of a file in several versions. They are empty where it is missing.
+    pub(super) fn texts<const N: usize>(
+        &self,
+        versions: [&str; N],
+        path: &str,
+    ) -> Result<[String; N]> {
+        let mut texts = [const { String::new() }; N];
+        for (text, version) in texts.iter_mut().zip(versions) {
+            *text = self.text(version, path)?.unwrap_or_default();
+        }
+        Ok(texts)
     }
 
     /// The files that have gained conflict markers.
@@ -270,12 +341,16 @@ impl Repository {
             let run = line.split_once(' ').unwrap_or_default().0;
             run.len() >= 7 && ['<', '>', '|'].iter().any(|mark| run.chars().all(|c| c == *mark))
         };
-        let count = |version, path: &str| {
-            self.text(version, path).map(|text| text.lines().filter(is_marker).count())
-        };
+        let count = |text: &str| text.lines().filter(is_marker).count();
         let options = ["--find-renames", "--text", "--diff-filter=d", r"-G^(<{7,}|>{7,}|\|{7,}) "];
-        let mut files = self.changed(from, to, &options)?;
-        files.retain(|path| count(to, path).is_none_or(|new| new > count(from, path).unwrap_or(0)));
+        let mut files = BTreeSet::new();
+        for path in self.changed(from, to, &options)? {
+            let old = self.text(from, &path)?.unwrap_or_default();
+            // A name that is not UTF-8 cannot be looked up, so git's own match counts.
+            if self.text(to, &path)?.is_none_or(|new| count(&new) > count(&old)) {
+                files.insert(path);
+            }
+        }
         Ok(files)
     }
 }

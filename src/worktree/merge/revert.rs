@@ -7,6 +7,8 @@ use super::repository::{Merged, Repository};
 use crate::domain::merge::{Candidate, Verdict, Work};
 use crate::domain::title::commit_message;
 use crate::domain::words::{at_most, short_id};
+use crate::domain::work::ids::WorkId;
+use crate::domain::work::taken::Uptake;
 use crate::worktree::diff::fork_point;
 use crate::worktree::{Result, listed};
 
@@ -17,16 +19,18 @@ impl Repository {
         candidate: &mut Candidate,
         target: &mut Target,
     ) -> Result<Option<Verdict>> {
-        let (work, name) = (&candidate.work, candidate.request.merged_branch());
-        let Some(tip) = target.tip.clone().filter(|_| target.held(&work.tree_id).is_some()) else {
-            let taken = format!("{} has it by now; revert it there", target.base_branch);
-            return Ok(Some(match self.is_taken(target, work, false)? {
-                true => Verdict::Refused(taken),
-                false => Verdict::Done(format!("not in {name}")),
+        let work = &candidate.work;
+        let uptake = self.uptake_of_held(target, work)?;
+        let tip = target.tip.as_ref().filter(|_| target.held(&work.tree_id).is_some());
+        let Some(tip) = tip.map(ToString::to_string) else {
+            return Ok(Some(if uptake == Uptake::Taken {
+                Verdict::Refused(format!("{} has it by now; revert it there", target.base_branch))
+            } else {
+                Verdict::Done(format!("not in {}", candidate.request.merged_branch()))
             }));
         };
         // Rebuild on the base instead of reverting, which could conflict with later results that the user has also taken.
-        if self.is_partly_taken(target, work) {
+        if uptake == Uptake::PartlyTaken {
             candidate.advice = self.way_through(target, work, None)?;
             match self.with_base(target)? {
                 Some(commit) => (candidate.start, candidate.commit) = (tip, commit),
@@ -59,12 +63,12 @@ impl Repository {
         &self,
         target: &Target,
         tip: &str,
-        tree_ids: &[&String],
+        tree_ids: &[&WorkId],
     ) -> Result<Merged> {
         let mut merged = Merged { files: self.files_of(tip)?, is_clean: true, stages: Vec::new() };
         for Entry { work, change, .. } in target.entries.iter().rev() {
             if merged.is_clean && tree_ids.contains(&&work.tree_id) {
-                let [before, after] = self.beyond_base(target, tip, change.each_ref())?;
+                let [before, after] = self.beyond_base(target, tip, [&change[0], &change[1]])?;
                 merged = self.apply_closely(&merged.files, &after, &before)?;
             }
         }
@@ -72,16 +76,24 @@ impl Repository {
     }
 
     /// Merges the base into both sides of a change, so that reverting it keeps the lines that the user has also committed.
-    fn beyond_base(&self, target: &Target, tip: &str, change: [&String; 2]) -> Result<[String; 2]> {
-        let (base, [before, after]) = (fork_point(&self.git, &target.base, tip)?, change);
-        let with_base = |side: &str| {
-            let merged = self.merge(None, [side, &base]).ok().filter(|it| it.is_clean)?;
-            self.commit(&merged.files, &[side, &base], "With the base").ok()
+    fn beyond_base(&self, target: &Target, tip: &str, change: [&str; 2]) -> Result<[String; 2]> {
+        let base = fork_point(&self.git, &target.base, tip)?;
+        let [before, after] = change;
+        let with_base = |side: &str| -> Result<Option<String>> {
+            let merged = self.merge(None, [side, &base])?;
+            let commit = || self.commit(&merged.files, &[side, &base], "With the base");
+            merged.is_clean.then(commit).transpose()
         };
-        let is_behind =
-            !self.git.is_ancestor(&base, before)? && !self.git.is_ancestor(after, &base)?;
-        let sides = is_behind.then(|| with_base(before).zip(with_base(after))).flatten();
-        Ok(sides.map_or_else(|| change.map(Clone::clone), Into::into))
+        let is_behind = !self.is_ancestor(&base, before)?
+            && !self.is_ancestor(after, &base)?
+            && self.merge_base(before, &base)?.is_some();
+        if is_behind
+            && let Some(before) = with_base(before)?
+            && let Some(after) = with_base(after)?
+        {
+            return Ok([before, after]);
+        }
+        Ok(change.map(Into::into))
     }
 
     /// Corrects a revert for changes that several tasks have made. Only the first one's merge commit has them, and they must stay
@@ -90,18 +102,19 @@ impl Repository {
         &self,
         target: &Target,
         tip: &str,
-        tree_id: &str,
+        tree_id: &WorkId,
         mut files: String,
     ) -> Result<String> {
-        let (own, others): (Vec<_>, Vec<_>) = target.works().partition(|it| it.tree_id == tree_id);
+        let (own, others): (Vec<_>, Vec<_>) = target.works().partition(|it| it.tree_id == *tree_id);
         let mut changes = Vec::new();
         for Work { base, head, .. } in own {
             let [base, head] = self.beyond_base(target, tip, [base, head])?;
             changes.push([head, base]);
         }
         for Work { base, head, .. } in others {
-            let is_held = self.has_content(tip, base, head).unwrap_or(false);
-            changes.extend(is_held.then(|| [base.clone(), head.clone()]));
+            if self.unless_gone(&[base, head], self.has_content(tip, base, head))? == Some(true) {
+                changes.push([base.to_string(), head.to_string()]);
+            }
         }
         for [from, to] in changes {
             let merged = self.apply(&files, &from, &to)?;

@@ -69,11 +69,18 @@ async fn after_task(
     let (request, grounds) =
         (repaired.unwrap_or_else(|| (&result).into()), ending.reason.grounds());
     let output = report.and_then(|report| report.run.check_output.as_deref()).map(masked);
-    let ended = match (ending.status, &grounds.unmet) {
-        (Status::Completed, _) => Ended::Work { attention: &grounds.attention },
-        _ if grounds.diagnosis.is_some() => Ended::Blameless,
-        (_, Some(unmet)) => Ended::Check { has_markers: matches!(unmet, Unmet::Markers(_)) },
-        (_, None) => Ended::Check { has_markers: stored_text::has_markers(output.as_ref()?) },
+    let ended = if ending.status == Status::Completed {
+        // A reply to work that the user has taken starts afresh, and so may have nothing to merge.
+        if grounds.changed_nothing && result.work.head == result.work.base {
+            return None;
+        }
+        Ended::Work { attention: &grounds.attention }
+    } else {
+        let has_markers = match &grounds.unmet {
+            Some(unmet) => matches!(unmet, Unmet::Markers(_)),
+            None => stored_text::has_markers(output.as_ref()?),
+        };
+        Ended::Check { has_markers, is_fault_of_work: grounds.diagnosis.is_none() }
     };
     let (limit, running) = (request.limit.clone(), task.settings.clone());
     let (code, next) = match next_step(&request, ended) {
@@ -159,8 +166,8 @@ async fn after_merge(
 
 /// Whether the work has a session, in which the user has not replied meanwhile.
 async fn has_free_session(services: &Services, work: &Work) -> bool {
-    services.read(|| find_conversation(work.tree_id.clone())).await.is_some()
-        && !services.read(|| has_open_reply(work.tree_id.clone())).await
+    services.read(|| find_conversation(work.tree_id.to_string())).await.is_some()
+        && !services.read(|| has_open_reply(work.tree_id.to_string())).await
         && result_of(services, &work.tree_id)
             .await
             .is_some_and(|it| it.work.task_id == work.task_id)

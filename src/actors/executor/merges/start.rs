@@ -5,20 +5,20 @@ use crate::client::merge::in_repository;
 use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::EndedBy;
 use crate::domain::isolation::Isolation;
-use crate::domain::merge::{Candidate, MergeRequest, ResultState, Verdict, Work};
+use crate::domain::merge::{Candidate, MergeRequest, Verdict, Work};
 use crate::domain::settings::TaskSettings;
-use crate::domain::status::Status;
 use crate::domain::words::short_id;
+use crate::domain::work::facts::Location;
+use crate::domain::work::ids::{CommitId, TaskId};
 use crate::execution::LaunchFailure;
 use crate::launch::failure;
 use crate::launch::merge_check::MergeCheck;
 use crate::off_thread::off_thread;
-use crate::report::phrases::attention_of;
 use crate::store::ops::{
     StoredResult, description_of, find_settings, find_task, foundations, has_open_reply,
     stored_results, worktrees_of,
 };
-use crate::worktree::{Foundation, Repository, Session, WorktreeError};
+use crate::worktree::{Foundation, Repository, Search, Session, WorktreeError};
 
 pub(super) async fn result_of(services: &Services, tree_id: &str) -> Option<StoredResult> {
     services.read(|| stored_results(Some(vec![tree_id.into()]))).await.pop()
@@ -29,8 +29,7 @@ async fn foundations_of(services: &Services, task_id: &str) -> Vec<Foundation> {
     for tree_id in services.read(|| foundations(task_id.into())).await.1 {
         found.extend(result_of(services, &tree_id).await.map(
             |StoredResult { work, task, is_discarded, .. }| {
-                let needs_attention =
-                    task.state() != Some(Status::Completed) || attention_of(&task).is_some();
+                let needs_attention = !task.has_ended() || !task.turn_outcome().is_good();
                 Foundation { work, is_discarded, needs_attention }
             },
         ));
@@ -60,12 +59,17 @@ pub(in crate::actors::executor) async fn check_needed(
     checkout: &str,
 ) -> Result<(), LaunchFailure> {
     let Some(session) = session.filter(|session| session.is_repair) else { return Ok(()) };
-    let (work, base_branch) = (session.work.clone(), session.base_branch.clone());
-    let standing =
-        in_repository(checkout, move |it| it.standing(&it.target(&base_branch)?, &work, true));
-    match standing.await.map(|standing| standing.state) {
-        Ok(ResultState::Taken) => Err(LaunchFailure::Stopped(EndedBy::Cancel)),
-        _ => Ok(()),
+    let Session { work, base_branch, .. } = session.clone();
+    let locate = move |it: &Repository| it.locate(&it.target(&base_branch)?, &work, Search::Always);
+    match in_repository(checkout, locate).await {
+        Ok(facts) if facts.location == Location::BaseBranch => {
+            Err(LaunchFailure::Stopped(EndedBy::Cancel))
+        }
+        Ok(_) => Ok(()),
+        // It may be taken. The attempt fails before its agent starts, and is retried.
+        Err(error) => {
+            Err(failure(SPAWN_ERROR, &format!("cannot read the repository: {error}")).into())
+        }
     }
 }
 
@@ -97,19 +101,25 @@ pub(in crate::actors::executor) async fn plan(
     let tree = services.read(|| worktrees_of(vec![request.task.clone()])).await.pop();
     let tree = tree.ok_or_else(|| gone("was removed"))?;
     let latest = result_of(services, &tree.tree_id).await.ok_or_else(|| gone("was removed"))?.work;
-    let is_latest = latest.task_id == request.task;
+    let is_latest = *latest.task_id == request.task;
     let is_idle = is_latest && !services.read(|| has_open_reply(tree.tree_id.clone())).await;
     if request.is_revert && !is_idle {
         return Err(gone("has got a reply meanwhile"));
     }
     let merged_tip = latest.merged_tip.filter(|_| is_latest);
-    let mut work =
-        Work { task_id: tree.task_id, base: tree.base, head: tree.head, merged_tip, ..latest };
+    let mut work = Work {
+        task_id: TaskId::new(tree.task_id),
+        base: CommitId::new(tree.base),
+        head: CommitId::new(tree.head),
+        merged_tip,
+        ..latest
+    };
     let mut foundations = foundations_of(services, &work.task_id).await;
     for work in foundations.iter_mut().map(|it| &mut it.work).chain([&mut work]) {
         let merged = work.earlier.iter().rfind(|it| it.merged_tip.is_some()).map(|it| &it.task_id);
-        work.description =
-            services.read(|| description_of(work.task_id.clone(), merged.cloned())).await;
+        work.description = services
+            .read(|| description_of(work.task_id.to_string(), merged.map(ToString::to_string)))
+            .await;
     }
     let (checkout, squashes) = (tree.repository.clone(), settings.options().squash);
     let build = move || {
@@ -144,11 +154,11 @@ pub(in crate::actors::executor) async fn plan(
 /// Finds an earlier try of the same task in the merged branch, unless this one is there too.
 async fn merged_original(services: &Services, candidate: &Candidate) -> Option<String> {
     let held = services.read(|| worktrees_of(candidate.held_before.clone())).await;
-    let mut id = candidate.work.tree_id.clone();
+    let mut id = candidate.work.tree_id.to_string();
     while held.iter().all(|tree| tree.tree_id != id) {
         id = services.read(|| find_task(id.clone())).await?.chain_parent_id?;
     }
-    Some(id).filter(|id| *id != candidate.work.tree_id)
+    Some(id).filter(|id| **id != *candidate.work.tree_id)
 }
 
 /// The distinct checks of the tasks that a candidate holds.

@@ -36,6 +36,9 @@ pub(super) async fn print(
     let has_more = batches.len() > limit as usize;
     batches.truncate(limit as usize);
     batches.sort_with(|a, b| a.created_at.total_cmp(&b.created_at));
+    for batch in &mut batches {
+        queue.tally_work(batch).await?;
+    }
     if as_json {
         return out::print(&text::json_array(
             &batches.iter().map(BatchJson::of).collect::<Vec<_>>(),

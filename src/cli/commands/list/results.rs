@@ -2,6 +2,7 @@
 
 use indexmap::IndexSet;
 use leasehold::Queue;
+use leasehold::client::WorkReason;
 use leasehold::client::{BatchResults, BatchTask};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::results::ResultColumn;
@@ -17,7 +18,7 @@ use crate::cli::output::text;
 use crate::cli::output::tracker::Tracker;
 use crate::view::comparison::{INFERRED, INFERRED_MARK, durations, note_on};
 use crate::view::results::rounded;
-use crate::view::tasks::attention_of;
+use crate::view::work::status_of;
 
 pub(super) const READING: &str = "reading results";
 
@@ -135,8 +136,11 @@ pub(super) async fn table(
     let column = |heading: &str, value: &dyn Fn(&Row) -> String| {
         (heading.to_owned(), rows.iter().map(value).collect::<Vec<_>>())
     };
-    let status =
-        |row: &Row| attention_of(&row.task).map_or(&*row.task.status, |_| "attention").to_owned();
+    // This table has no note that could show a warning.
+    let status = |row: &Row| match row.work.reason {
+        WorkReason::Doubt => row.work.state.to_string(),
+        _ => status_of(&row.task, &row.work).to_owned(),
+    };
     let places = || rows.iter().flat_map(|row| &row.place);
     let mut columns = vec![column("TASK", &|row| {
         row.summary.name.as_ref().unwrap_or(&row.summary.short_id).clone()

@@ -3,7 +3,9 @@
 use leasehold::client::{BatchOverview, BatchState};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
+use leasehold::internal::mark_of;
 use leasehold::process::machine_lock::LockDir;
+use leasehold::types::Batch;
 use unicode_width::UnicodeWidthStr;
 
 use crate::cli::output::progress::Layout;
@@ -24,16 +26,7 @@ pub(super) fn section(seen: &BatchOverview, locks: Option<&LockDir>) -> String {
         Layout::of(&seen.batches.iter().map(|state| &state.batch).collect::<Vec<_>>(), width);
     let mut lines = format!("\n{}\n", paint("BATCHES", Colour::Dim));
     for state in &seen.batches {
-        let (mark, colour) = match state.batch.status() {
-            Status::Running => ("●", Colour::Cyan),
-            Status::Queued => ("○", Colour::Yellow),
-            Status::Completed => ("✓", Colour::Green),
-            Status::Failed if state.batch.counts.questions == state.batch.counts.failed => {
-                ("?", Colour::Yellow)
-            }
-            Status::Failed => ("✗", Colour::Red),
-            _ => ("–", Colour::Dim),
-        };
+        let (mark, colour) = mark_of_batch(&state.batch);
         lines += &format!("{} {}", paint(mark, colour), layout.line(&state.batch, paint));
         if let Some(note) = note(state, locks) {
             let plain = layout.line(&state.batch, |text, _| text.to_owned());
@@ -46,6 +39,24 @@ pub(super) fn section(seen: &BatchOverview, locks: Option<&LockDir>) -> String {
     }
     lines.extend(seen.has_more_batches.then_some("… and more: see `leasehold list --batches`\n"));
     lines
+}
+
+fn mark_of_batch(batch: &Batch) -> (&'static str, Colour) {
+    if let Some(work) = &batch.work {
+        let (mark, tone) = mark_of(work.state());
+        return (mark, tone.into());
+    }
+    let counts = &batch.counts;
+    match batch.status() {
+        Status::Running => ("●", Colour::Cyan),
+        Status::Queued => ("○", Colour::Yellow),
+        _ if counts.open_failures() > counts.questions => ("✗", Colour::Red),
+        _ if counts.open_failures() > 0 => ("?", Colour::Yellow),
+        _ if counts.cancelled + counts.skipped == 0 && counts.discarded < counts.total => {
+            ("✓", Colour::Green)
+        }
+        _ => ("–", Colour::Dim),
+    }
 }
 
 /// When the batch ended, or why it is waiting.

@@ -1,6 +1,6 @@
 //! `leasehold --json`.
 
-use leasehold::client::BatchOverview;
+use leasehold::client::{BatchOverview, WorkSummary};
 use leasehold::domain::json::dumps;
 use leasehold::domain::secret::masked;
 use leasehold::process::machine_lock::LockDir;
@@ -42,6 +42,7 @@ struct Task {
     started_at: Option<f64>,
     ended_at: Option<f64>,
     outcome: Option<String>,
+    work: WorkSummary,
 }
 
 /// The first of `count` tasks that wait for the same.
@@ -73,6 +74,7 @@ pub(super) async fn of(
         command: command_of(task),
         started_at: labels.summary(task).started_at,
         ended_at: task.ended_at.or(task.updated_at).filter(|_| task.has_ended()),
+        work: labels.work(task),
         outcome: outcome_of(task).filter(|_| task.has_ended()),
     };
     let found: Vec<_> = seen.waiting.iter().map(|waiting| waiting.found.clone()).collect();

@@ -1,26 +1,32 @@
 //! `leasehold show` for a batch.
 
 use leasehold::Queue;
+use leasehold::client::{WorkState, WorkSummary};
 use leasehold::domain::secret::masked;
 use leasehold::domain::words::plural;
 use leasehold::internal::changed_rows;
 use leasehold::process::machine_lock::LockDir;
+use leasehold::store::Run;
 use leasehold::types::Batch;
 use serde::Serialize;
 
 use super::{block, chosen_limits, chosen_needs, lines, linked, notification};
 use crate::cli::commands::notifications::shown;
 use crate::cli::output::batch::{
-    BatchJson, Failed, argument, first_attention, first_failures, first_task, first_unmerged,
-    remedies, results_command,
+    BatchJson, Failed, argument, first_attention, first_failures, first_open_failures, first_task,
+    remedies, remedies_for_work, results_command,
 };
 use crate::cli::output::failure::Failure;
+use crate::cli::output::work::by_urgency;
 use crate::cli::output::{out, text};
 use crate::view::harmless::harmless;
 use crate::view::reasons::reasons;
+use crate::view::work;
 
 /// Further changed rows are only counted.
 const MAX_CHANGED: usize = 5;
+/// How many of the last pieces of work are listed.
+const MAX_PIECES: usize = 20;
 
 #[derive(Serialize)]
 struct Json<'a> {
@@ -38,7 +44,9 @@ pub(super) async fn show(
     locks: Option<LockDir>,
     as_json: bool,
 ) -> Result<(), Failure> {
-    let failures = first_failures(queue, batch).await?;
+    let mut batch = batch.clone();
+    let pieces = queue.tally_work(&mut batch).await?;
+    let batch = &batch;
     let attention = first_attention(queue, batch).await?;
     let (first_changed, changed) = changed_rows(queue, batch, MAX_CHANGED).await?;
     let waiting = queue.first_waiting(batch).await?;
@@ -48,7 +56,7 @@ pub(super) async fn show(
         return out::print(&text::json_object(&Json {
             batch: BatchJson::of(batch),
             why,
-            failures,
+            failures: first_failures(queue, batch).await?,
             attention,
             changed,
         })?);
@@ -73,7 +81,7 @@ pub(super) async fn show(
         ("batch", Some(batch.name.clone())),
         ("status", Some(batch.status_in_words().into())),
         ("progress", Some(batch.progress()).filter(|_| !batch.has_ended())),
-        ("tasks", Some(batch.counts.outcomes())),
+        ("tasks", Some(batch.outcomes())),
         ("waiting", why),
         ("command", Some(batch.description.clone())),
         ("parameters", Some(batch.columns.join(", "))),
@@ -105,23 +113,55 @@ pub(super) async fn show(
         (!batch.has_ended()).then(|| (format!("leasehold wait {name}"), "waits for its end")),
     );
     next.extend(results_command(queue, batch).await);
-    next.extend(remedies(queue, batch, &failures).await);
+    let outcomes = if pieces.is_empty() {
+        let failures = first_open_failures(queue, batch).await?;
+        next.extend(remedies(queue, batch, &failures).await);
+        let failures = first(in_words(&failures), batch.counts.open_failures());
+        let warnings = first(in_words(&attention), batch.counts.attention);
+        [block("failures", Some(&failures)), block("warnings", Some(&warnings))]
+    } else {
+        let states = by_urgency(pieces.iter().map(|(_, work)| work));
+        next.extend(remedies_for_work(queue, batch, &states).await?);
+        [block("work", Some(&table_of_work(queue, &pieces).await?)), String::new()]
+    };
     let next: Vec<String> =
         next.iter().map(|(command, purpose)| harmless(&format!("`{command}` {purpose}"))).collect();
-    let (unmerged, unmerged_count) = first_unmerged(queue, batch).await?;
+    let [outcomes, warnings] = outcomes;
     let paragraphs = [
         facts,
-        block(
-            if batch.counts.questions > 0 { "needs you" } else { "failures" },
-            Some(&first(in_words(&failures), batch.counts.failed)),
-        ),
-        block("attention", Some(&first(in_words(&attention), batch.counts.attention))),
-        block("not merged", Some(&first(unmerged, unmerged_count))),
+        outcomes,
+        warnings,
         block("changed", Some(&first(changes.collect(), changed))),
         block("next", Some(&next.join("\n"))),
     ];
     let paragraphs: Vec<String> = paragraphs.into_iter().filter(|text| !text.is_empty()).collect();
     out::print(&paragraphs.join("\n"))
+}
+
+/// A line for each piece of work. Of a long batch it has those that need their user, and the last others.
+async fn table_of_work(queue: &Queue, pieces: &[(Run, WorkSummary)]) -> Result<String, Failure> {
+    let first_listed = pieces.len().saturating_sub(MAX_PIECES);
+    let listed = pieces.iter().enumerate();
+    let listed =
+        listed.filter(|(at, (_, work))| *at >= first_listed || work.state == WorkState::NeedsYou);
+    let listed = Vec::from_iter(listed.map(|(_, piece)| piece));
+    let summaries = queue.summaries(listed.iter().map(|(task, _)| task)).await?;
+    let name = |task: &Run| summaries.get(&task.id).and_then(|it| it.name.as_deref()).unwrap_or("");
+    let width = listed.iter().map(|(task, _)| name(task).len()).max().unwrap_or(0);
+    let mut lines = Vec::new();
+    for (task, work) in &listed {
+        let title = summaries.get(&task.id).and_then(|summary| summary.title.as_ref());
+        let title = title.map(|title| format!(" ({title})")).unwrap_or_default();
+        let (mark, _) = work.mark();
+        lines.push(harmless(&format!(
+            "{mark} {:width$}  {}{title}",
+            name(task),
+            work::in_words(work)
+        )));
+    }
+    let omitted = pieces.len() - listed.len();
+    lines.extend((omitted > 0).then(|| format!("… and {omitted} earlier")));
+    Ok(lines.join("\n"))
 }
 
 fn max_parallel(batch: &Batch) -> Option<String> {

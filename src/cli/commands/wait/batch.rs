@@ -1,25 +1,24 @@
 //! Waiting for a batch.
 
-use leasehold::client::{Selection, WaitEvent, WaitOptions};
+use leasehold::client::{Selection, WaitEvent, WaitOptions, WorkState, WorkSummary};
 use leasehold::domain::pause::{Pause, Scope};
-use leasehold::domain::reason::ReasonCode;
-use leasehold::domain::status::Status;
 use leasehold::domain::task::COMMAND;
 use leasehold::domain::worktree;
+use leasehold::internal::waits::{first_failure_of_batch, unmerged};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 
-use super::{
-    CANCELLED, Chosen, MAX_REPORTED, NOT_FINISHED, TIMED_OUT, exit_code, merge_code,
-    outcome_unknown, reporter, say_branches, say_end, say_merges,
-};
+use super::outcome::{exit_code, say_end, say_merges, say_work};
+use super::{Chosen, MAX_REPORTED, TIMED_OUT, outcome_unknown, reporter, say_branches};
 use crate::cli::output::batch::{
-    FAILED, argument, first_failures, first_task, remedies, results_command, summary,
+    argument, first_open_failures, first_task, remedies, remedies_for_work, results_command,
+    summary,
 };
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::progress::ProgressLine;
 use crate::cli::output::queued::say_why_it_waits;
+use crate::cli::output::work::by_urgency;
 use crate::cli::watch::Watch;
 
 /// Says why a batch has no running task. The wait itself reports a missing worker and pauses.
@@ -42,6 +41,14 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
         event => report(event),
     };
     let batch = queue.wait_batch(id, options, on_event).await.map_err(outcome_unknown)?;
+    // After an outage, the connection of `queue` may be dead.
+    let read = async |queue: &Queue| {
+        let mut tallied = batch.clone();
+        Ok((queue.clone(), queue.tally_work(&mut tallied).await?, tallied))
+    };
+    let (queue, pieces, batch) =
+        Watch::new(queue.clone()).read(read).await.map_err(outcome_unknown)?;
+    let queue = &queue;
     failure::say(&summary(&batch));
     if !batch.has_ended() {
         let name = argument(queue, id, &batch.name).await;
@@ -49,33 +56,40 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
             "{TIMED_OUT}; run `leasehold show {name}` for the batch's status"
         )));
     }
-    // After an outage, the connection of `queue` may be dead.
-    let read = async |queue: &Queue| {
-        Ok((
-            queue.clone(),
-            exit_code_of(queue, &batch).await?,
-            queue.last_merges_of_batch(id).await?,
-        ))
-    };
-    let (queue, code, merges) =
-        Watch::new(queue.clone()).read(read).await.map_err(outcome_unknown)?;
+    let of_tasks = first_failure_of_batch(queue, &batch).await.map_err(outcome_unknown)?;
+    let merges = queue.last_merges_of_batch(id).await.map_err(outcome_unknown)?;
     // Of the details, only a failed import changes the exit code.
-    let import_code = say_details(&queue, &batch).await.unwrap_or(0);
-    say_merges(&queue, &merges).await;
+    let import_code = say_details(queue, &batch, &pieces).await.unwrap_or(0);
+    say_merges(queue, &merges).await;
     if !merges.iter().all(Run::has_ended) {
         return Err(Failure::Unknown(format!(
             "{TIMED_OUT}; run `leasehold report` for the merges"
         )));
     }
-    let merges = merges.iter().map(merge_code);
-    Ok([code].into_iter().chain(merges).chain([import_code]).find(|code| *code != 0).unwrap_or(0))
+    match of_tasks.or_else(|| unmerged(&merges).into_iter().next()) {
+        Some(obstacle) => Ok(exit_code(queue, &obstacle).await),
+        None => Ok(import_code),
+    }
 }
 
-async fn say_details(queue: &Queue, batch: &Batch) -> Result<u8, Error> {
-    let failures = first_failures(queue, batch).await?;
-    failures.iter().for_each(|task| failure::say(&task.in_words()));
-    let flagged = queue.batch_attention(batch).await?.into_iter().take(MAX_REPORTED);
-    queue.tasks_by_id(flagged.map(|task| task.task_id).collect()).await?.iter().for_each(say_end);
+async fn say_details(
+    queue: &Queue,
+    batch: &Batch,
+    pieces: &[(Run, WorkSummary)],
+) -> Result<u8, Error> {
+    let commands = if pieces.is_empty() {
+        let failures = first_open_failures(queue, batch).await?;
+        failures.iter().for_each(|task| failure::say(&task.in_words()));
+        let warned = queue.batch_attention(batch).await?.into_iter().take(MAX_REPORTED);
+        let warned = queue.tasks_by_id(warned.map(|task| task.task_id).collect()).await?;
+        warned.iter().for_each(say_end);
+        remedies(queue, batch, &failures).await
+    } else {
+        let states = by_urgency(pieces.iter().map(|(_, work)| work));
+        let stuck = states.partition_point(|work| work.state == WorkState::NeedsYou);
+        say_work(queue, &states[..stuck]).await;
+        remedies_for_work(queue, batch, &states).await?
+    };
     let has_result = |task: Run| {
         task.action_kind != COMMAND || task.execution_target.as_deref() == Some(worktree::TARGET)
     };
@@ -85,33 +99,8 @@ async fn say_details(queue: &Queue, batch: &Batch) -> Result<u8, Error> {
             say_branches(queue, &queue.select(&Selection::of([&batch.id])).await?, Chosen::Several)
                 .await;
     }
-    for (command, purpose) in results_command(queue, batch)
-        .await
-        .into_iter()
-        .chain(remedies(queue, batch, &failures).await)
-    {
+    for (command, purpose) in results_command(queue, batch).await.into_iter().chain(commands) {
         failure::say(&format!("`{command}` {purpose}"));
     }
     Ok(code)
-}
-
-/// That of the first task that did not complete, or of the first failure if a halt cancelled that task.
-async fn exit_code_of(queue: &Queue, batch: &Batch) -> Result<u8, Error> {
-    if batch.status() == Status::Completed {
-        return Ok(0);
-    }
-    let others = [Status::Failed, Status::TimedOut, Status::Cancelled, Status::Skipped];
-    let mut first = first_task(queue, batch, &others).await?;
-    let is_halted =
-        |task: &Run| task.status_reason_code.as_deref() == Some(ReasonCode::HALTED.as_str());
-    if first.as_ref().is_some_and(is_halted) {
-        first = first_task(queue, batch, &FAILED).await?;
-    }
-    Ok(match (first, batch.status()) {
-        (Some(task), _) => exit_code(&task),
-        // The task was removed.
-        (None, Status::Cancelled) => CANCELLED,
-        (None, Status::Skipped) => NOT_FINISHED,
-        (None, _) => 1,
-    })
 }

@@ -15,6 +15,9 @@ use crate::domain::text::json::{self, Value};
 use crate::domain::text::notation::length_in_words;
 use crate::domain::text::secret::{self, masked};
 use crate::domain::text::words::{plural, short_id};
+use crate::domain::work::facts::Facts;
+use crate::domain::work::released::notification_needs_attention;
+use crate::domain::work::state::{Decision, WorkReason, decide};
 
 const BATCH_ENDED: &str = "leasehold.batch_ended";
 const DRAINED: &str = "leasehold.queue_drained";
@@ -36,6 +39,9 @@ pub(crate) struct TaskFacts {
     /// When its last attempt started, in Unix seconds.
     pub started_at: Option<f64>,
     pub worktree: Option<Worktree>,
+    pub work: Facts,
+    /// Whether its title names the state of its work instead of its status.
+    pub is_piece_of_work: bool,
 }
 
 /// The document about an ended task.
@@ -50,13 +56,16 @@ pub(crate) fn task_ended(event: &str, task: &EndedTask<'_>, facts: &TaskFacts) -
         needs_attention: bool,
         branch: Option<&'a str>,
         diffstat: Option<DiffStat>,
+        work: Decision,
     }
     let released = payload(event, task);
     let Ok(Value::Object(mut fields)) = json::parse(&released) else { return released };
-    let asks = [ReasonCode::AGENT_QUESTION, ReasonCode::AGENT_BLOCKED]
-        .iter()
-        .any(|code| code.as_str() == task.reason_code);
-    let end = if asks { "needs a reply" } else { &ended_in_words(task.status) };
+    let decision = decide(&facts.work);
+    let end = match decision.reason {
+        _ if !facts.is_piece_of_work => ended_in_words(task.status).to_string(),
+        WorkReason::Merge => format!("{} for its merge", decision.state.as_predicate()),
+        _ => decision.state.as_predicate(),
+    };
     let work = facts.title.as_ref().map(|title| format!(" ({title})")).unwrap_or_default();
     let title = format!("{}{work} {end}", name_of(facts.name.as_deref(), task.task_id));
     let text = sentence(&title, task, facts);
@@ -65,9 +74,11 @@ pub(crate) fn task_ended(event: &str, task: &EndedTask<'_>, facts: &TaskFacts) -
         name: facts.name.as_deref(),
         title: facts.title.as_deref(),
         total_cost_usd: facts.total_usd,
-        needs_attention: is_failure(task.status)
-            || task.status == Status::Completed.as_str() && attention(&facts.summary).is_some()
-            || worktree.is_some_and(|tree| !tree.is_committed),
+        needs_attention: notification_needs_attention(
+            facts.work.turn,
+            worktree.is_none_or(|tree| tree.is_committed),
+        ),
+        work: decision,
         branch: worktree.and_then(|tree| tree.branch.as_deref()),
         diffstat: worktree.map(|tree| tree.stat),
     });
@@ -92,7 +103,8 @@ fn sentence(title: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
     // A task that was cancelled while it waited has not run since its last start.
     let has_just_run = task.exit_code.is_some() || task.status != Status::Cancelled.as_str();
     if let Some(start) = facts.started_at.filter(|_| has_just_run) {
-        let word = if task.status == Status::Completed.as_str() { "in" } else { "after" };
+        let is_completion = task.status == Status::Completed.as_str() && !facts.is_piece_of_work;
+        let word = if is_completion { "in" } else { "after" };
         text += &format!(" {word} {}", length_in_words(task.ended_at - start));
     }
     if task.attempts > 1 {
@@ -100,6 +112,9 @@ fn sentence(title: &str, task: &EndedTask<'_>, facts: &TaskFacts) -> String {
     }
     if let Some(reason) = reason(task, &facts.summary) {
         text += &format!(": {}", shortened(&masked(&reason), REASON_CHARS));
+    }
+    if facts.work.has_red_base {
+        text += ", and the check also fails on the base";
     }
     text.push('.');
     match facts.worktree.as_ref().map(|tree| (tree.is_committed, tree.branch_in_words(), tree.stat))
@@ -145,13 +160,14 @@ fn reason(task: &EndedTask<'_>, summary: &str) -> Option<String> {
     })
 }
 
-/// The document about a batch whose last task has ended. `failures` are the names of its first failed tasks, and `works` the
-/// latest work of its agents.
+/// The document about a batch whose last task has ended. `failures` are the names of its first failed tasks,
+/// `open_failures` those of the first that are neither discarded nor merged, and `works` the latest work of its agents.
 pub(crate) fn batch_ended(
     event: &str,
     at: f64,
     batch: &Batch,
     failures: &[String],
+    open_failures: &[String],
     works: &[TaskFacts],
 ) -> String {
     #[derive(Serialize)]
@@ -164,10 +180,12 @@ pub(crate) fn batch_ended(
         failures: &'a [String],
         needs_attention: bool,
     }
-    let (counts, status) = (batch.counts, batch.status());
+    let counts = batch.counts;
+    let status = batch.status();
     let end = match status {
         _ if batch.is_halted => "halted",
-        Status::Failed if counts.questions == counts.failed => "needs a reply",
+        Status::Failed if counts.open_failures() == 0 => "ended",
+        Status::Failed if counts.open_questions() == counts.open_failures() => "needs you",
         Status::Failed => "ended with failures",
         Status::Completed => "completed",
         _ => "ended",
@@ -175,11 +193,11 @@ pub(crate) fn batch_ended(
     let title = format!("Batch {} {end}", batch.name);
     let length = length_in_words(at - batch.created_at);
     let mut text = format!("{title} after {length}: {}.", counts.outcomes());
-    if !failures.is_empty() {
-        let more = counts.failed.saturating_sub(failures.len());
+    if !open_failures.is_empty() {
+        let more = counts.open_failures().saturating_sub(open_failures.len());
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        let what = if counts.questions > 0 { "See" } else { "Failed:" };
-        text += &format!(" {what} {}{more}.", failures.join(", "));
+        let what = if counts.open_questions() > 0 { "See" } else { "Failed:" };
+        text += &format!(" {what} {}{more}.", open_failures.join(", "));
     }
     for TaskFacts { name, title, total_usd, .. } in works {
         let parts =
@@ -193,7 +211,7 @@ pub(crate) fn batch_ended(
         counts,
         halted: batch.is_halted,
         failures,
-        needs_attention: counts.failed > 0,
+        needs_attention: counts.open_failures() > 0,
     };
     document(BATCH_ENDED, event, at, &title, &text, &data)
 }
@@ -311,6 +329,7 @@ impl Message {
 mod tests {
     use super::*;
     use crate::domain::tasks::worktree::TreeState;
+    use crate::domain::work::facts::TurnOutcome;
 
     fn said(status: &str, code: ReasonCode, exit_code: Option<i32>, facts: &TaskFacts) -> Message {
         let task = EndedTask {
@@ -347,7 +366,14 @@ mod tests {
             ("timed_out", late, None, slow, &format!("timed out after 23 min: {slow}"), true),
             ("cancelled", ReasonCode::CANCELLED_OPERATOR, None, "hunter2", "was cancelled", false),
         ] {
-            let message = said(status, code, exit_code, &login(summary));
+            let turn = match status {
+                "completed" if summary == denied => TurnOutcome::Doubted,
+                "completed" => TurnOutcome::Completed,
+                "cancelled" => TurnOutcome::Cancelled,
+                _ => TurnOutcome::Failed,
+            };
+            let facts = TaskFacts { work: Facts { turn, ..Facts::default() }, ..login(summary) };
+            let message = said(status, code, exit_code, &facts);
             assert_eq!(message.text, format!("login {text}."));
             assert_eq!(message.needs_attention, needs_attention, "{text}");
         }

@@ -1,8 +1,7 @@
 //! The merge queue's next step. The runner only finds a verdict, and the worker only stores what this decides.
 
 use super::{MergeRequest, Verdict};
-
-const MAX_REPAIRS: u32 = 2;
+use crate::domain::work::payment::{self, FailedMerge, Payment, Setback};
 
 /// The step of the merge queue that has just ended.
 #[derive(Debug, Clone, Copy)]
@@ -10,9 +9,7 @@ pub(crate) enum Ended<'a> {
     /// A task or a repair has completed, with these reasons for attention.
     Work { attention: &'a [String] },
     /// A task or a repair has failed its own check, or left conflict markers.
-    Check { has_markers: bool },
-    /// It has failed its own check, for a cause that no repair can mend.
-    Blameless,
+    Check { has_markers: bool, is_fault_of_work: bool },
     /// A merge or a revert. `has_agent` is whether a session is free for a repair.
     Merge { verdict: &'a Verdict, has_agent: bool },
 }
@@ -34,31 +31,41 @@ pub(crate) enum Next {
 }
 
 pub(crate) fn next_step(request: &MergeRequest, ended: Ended<'_>) -> Next {
-    let repair = |obstacle: String, is_possible: bool| match is_possible
-        && request.repairs < MAX_REPAIRS
-    {
-        true => {
-            Next::Repair(MergeRequest { repairs: request.repairs + 1, obstacle, ..request.clone() })
-        }
-        false => Next::Stop(request.still(&obstacle)),
-    };
-    // Before the first repair, the task's own retries deal with its check.
-    let is_repair = request.repairs > 0;
+    let repairs = request.repairs;
     match ended {
         Ended::Work { attention } if request.accepts(attention) => Next::Merge(request.clone()),
         Ended::Work { .. } => Next::HoldBack,
-        Ended::Check { has_markers: true } => repair(request.obstacle.clone(), is_repair),
-        Ended::Check { .. } => {
-            repair(format!("fails together with {}", request.merged_branch()), is_repair)
+        // Before the first repair, the task's own attempts deal with its check.
+        Ended::Check { .. } if repairs == 0 => Next::Stop(request.obstacle.clone()),
+        Ended::Check { has_markers, is_fault_of_work } => {
+            let obstacle = if has_markers {
+                request.obstacle.clone()
+            } else {
+                format!("fails together with {}", request.merged_branch())
+            };
+            let failure = FailedMerge { is_fault_of_work, has_free_agent: true, repairs };
+            repair_or_stop(request, obstacle, failure)
         }
-        Ended::Blameless => repair(request.obstacle.clone(), false),
         Ended::Merge { verdict, has_agent } => match verdict {
             Verdict::Done(_) => Next::Finish,
             Verdict::Moved(_) => Next::Repeat { waits: false },
             Verdict::CheckedOut(_) => Next::Repeat { waits: true },
             Verdict::Refused(why) => Next::Stop(why.clone()),
-            Verdict::Conflict(why) | Verdict::CheckFailed(why) => repair(why.clone(), has_agent),
+            Verdict::Conflict(why) | Verdict::CheckFailed(why) => {
+                let failure =
+                    FailedMerge { is_fault_of_work: true, has_free_agent: has_agent, repairs };
+                repair_or_stop(request, why.clone(), failure)
+            }
         },
+    }
+}
+
+fn repair_or_stop(request: &MergeRequest, obstacle: String, failure: FailedMerge) -> Next {
+    match payment::decide(Setback::Merge(failure)) {
+        Payment::Repair => {
+            Next::Repair(MergeRequest { repairs: request.repairs + 1, obstacle, ..request.clone() })
+        }
+        Payment::Attempt | Payment::Refused(_) => Next::Stop(request.still(&obstacle)),
     }
 }
 
@@ -67,18 +74,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_fault_of_the_work_is_repaired_and_at_most_twice() {
+    fn each_step_leads_to_a_merge_a_repair_or_the_user() {
         let after =
             |repairs| MergeRequest { repairs, obstacle: "fails".into(), ..MergeRequest::default() };
         let [conflict, refused, moved] = [Verdict::Conflict, Verdict::Refused, Verdict::Moved]
             .map(|verdict| verdict("fails".into()));
         let merge = |verdict, has_agent| Ended::Merge { verdict, has_agent };
+        let markers = |is_fault_of_work| Ended::Check { has_markers: true, is_fault_of_work };
         for (repairs, ended, expected) in [
             (1, Ended::Work { attention: &[] }, Next::Merge(after(1))),
             (0, Ended::Work { attention: &["it removed tests".into()] }, Next::HoldBack),
-            (0, Ended::Check { has_markers: true }, Next::Stop("fails".into())),
-            (1, Ended::Check { has_markers: true }, Next::Repair(after(2))),
-            (1, Ended::Blameless, Next::Stop("still fails after 1 repair".into())),
+            (0, markers(true), Next::Stop("fails".into())),
+            (1, markers(true), Next::Repair(after(2))),
+            (1, markers(false), Next::Stop("still fails after 1 repair".into())),
             (0, merge(&conflict, true), Next::Repair(after(1))),
             (0, merge(&conflict, false), Next::Stop("fails".into())),
             (2, merge(&conflict, true), Next::Stop("still fails after 2 repairs".into())),

@@ -9,7 +9,9 @@ use diesel::sql_types::Text;
 
 use super::cancels::{begun_cancel, cancel_reason, finish_cancel};
 use super::conditions::{DUE, FAILURES, MUST_HALT};
-use super::reading::{BatchRow, batch_members, batch_row, described, has_status, slots_of};
+use super::reading::{
+    BatchRow, batch_members, batch_row, described, has_status, open_failures, slots_of,
+};
 use crate::domain::batch::{Batch, task_name};
 use crate::domain::capability::PAUSED;
 use crate::domain::dispatch::DispatchStatus;
@@ -185,6 +187,8 @@ impl Operation for EndBatch {
         let failed = batch_members(self.id.clone(), FAILED.into(), 0, NAMED_FAILURES).run(conn)?;
         let failed: Vec<_> =
             failed.iter().map(|task| task_name(&batch.name, task.number)).collect();
+        let open = open_failures(self.id.clone(), NAMED_FAILURES).run(conn)?;
+        let open: Vec<_> = open.iter().map(|task| task_name(&batch.name, task.number)).collect();
         let notification = NewNotification {
             id: &self.notification_id,
             kind: MESSAGE,
@@ -194,6 +198,7 @@ impl Operation for EndBatch {
                 self.at,
                 &batch,
                 &failed,
+                &open,
                 &latest_work(conn, &batch)?,
             ),
             key: notification_key(&self.id, row.reopened),

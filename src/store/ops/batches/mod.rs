@@ -21,7 +21,7 @@ pub(super) use ending::{
 pub(crate) use reading::{
     BatchName, BatchRow, Member, batch_beginning_with, batch_called, batch_members, batch_names,
     batches_named, count_stored_members, find_batch_row, member_ids, members_among,
-    members_needing_attention, read_batch, recent_batches,
+    members_needing_attention, open_failures, read_batch, recent_batches,
 };
 pub(super) use reading::{batch_row, batch_statuses, has_status};
 pub(crate) use similar::{PlacedBatch, similar_batches};

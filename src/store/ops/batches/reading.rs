@@ -10,16 +10,15 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, query};
-use crate::store::fragments::{
-    Condition, IDS_PER_STATEMENT, Kept, LAST, NEEDS_ATTENTION, NOT_DISCARDED,
-};
+use crate::store::fragments::{Condition, IDS_PER_STATEMENT, Kept, LAST};
 use crate::store::ops::questions::unanswered_since;
 use crate::store::ops::tasks::{starts_of, tasks_with_ids};
+use crate::store::ops::warned::needing_attention;
 use crate::store::prelude::*;
 use crate::store::rows::Run;
 use crate::store::schema::{
     leasehold_batch_tasks as members, leasehold_batches as batches, leasehold_limits,
-    leasehold_task_pauses, schedule_runs,
+    leasehold_results, leasehold_task_pauses, schedule_runs,
 };
 use crate::store::sets::Ids;
 
@@ -155,7 +154,7 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         counts.attention = members_needing_attention(row.id.clone()).run(conn)?.len();
     }
     if counts.failed > 0 {
-        counts.questions = count_questions(conn, &row.id, row.created_at)?;
+        count_kinds_of_failures(conn, &row, &mut counts)?;
     }
     let pause = exists(leasehold_task_pauses::table.find(&row.id));
     let is_paused = !counts.status().is_terminal() && diesel::select(pause).get_result(conn)?;
@@ -186,6 +185,7 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         ended_at,
         id: row.id,
         name: row.name,
+        work: None,
     })
 }
 
@@ -196,10 +196,33 @@ fn last_end(conn: &mut AnyConn, id: &str) -> QueryResult<Option<f64>> {
     tasks.select(diesel::dsl::max(schedule_runs::ended_at)).get_result(conn)
 }
 
-fn count_questions(conn: &mut AnyConn, id: &str, created_at: f64) -> QueryResult<usize> {
+/// Counts the failed tasks that are questions, and those that the user has discarded or merged since.
+fn count_kinds_of_failures(
+    conn: &mut AnyConn,
+    batch: &BatchRow,
+    counts: &mut BatchCounts,
+) -> QueryResult<()> {
+    use leasehold_results::dsl as results;
+    let failed = || {
+        members::table
+            .filter(members::batch_id.eq(&batch.id))
+            .filter(members::status.eq_any([Status::Failed, Status::TimedOut].map(Status::as_str)))
+    };
+    let is_discarded = members::discarded_id.eq(members::task_id.nullable());
+    let discarded: i64 = failed().filter(is_discarded).count().get_result(conn)?;
+    counts.discarded = usize::try_from(discarded).unwrap_or(0);
+    let merged = results::leasehold_results.filter(results::merged_tip.is_not_null());
+    let merged = failed().filter(members::task_id.eq_any(merged.select(results::task_id)));
+    let merged: Vec<String> = merged.select(members::task_id).load(conn)?;
+    counts.merged = merged.len();
+
     // The margin allows for the clocks of other hosts.
-    let (found, _) = members_among(unanswered_since(created_at - 3600.0).run(conn)?).run(conn)?;
-    Ok(found.iter().filter(|member| member.batch_id == id).count())
+    let asking = unanswered_since(batch.created_at - 3600.0).run(conn)?;
+    let (mut asking, _) = members_among(asking).run(conn)?;
+    asking.retain(|member| member.batch_id == batch.id);
+    counts.questions = asking.len();
+    counts.merged_questions = asking.iter().filter(|it| merged.contains(&it.task_id)).count();
+    Ok(())
 }
 
 pub(super) fn slots_of(conn: &mut AnyConn, limit: &str) -> QueryResult<Option<i32>> {
@@ -283,6 +306,23 @@ pub(crate) fn batch_members(
     })
 }
 
+/// Lists the first failed tasks of a batch that the user has neither discarded nor merged.
+pub(crate) fn open_failures(id: String, limit: u32) -> impl Query<Output = Vec<Member>> {
+    const IS_OPEN: Condition = Condition(
+        "coalesce(discarded_id, '') <> leasehold_batch_tasks.task_id AND NOT EXISTS (
+           SELECT 1 FROM leasehold_results AS r WHERE r.task_id = leasehold_batch_tasks.task_id AND r.merged_tip IS NOT NULL)",
+    );
+    query("list the failures of a batch", move |conn| {
+        members::table
+            .filter(members::batch_id.eq(&id))
+            .filter(members::status.eq_any([Status::Failed, Status::TimedOut].map(Status::as_str)))
+            .filter(IS_OPEN)
+            .order(members::number.asc())
+            .limit(limit.into())
+            .load(conn)
+    })
+}
+
 /// Counts the tasks of a batch that were not removed. No status means any.
 pub(crate) fn count_stored_members(id: String, statuses: Vec<Status>) -> impl Query<Output = i64> {
     const IS_STORED: Condition = Condition(
@@ -315,10 +355,8 @@ pub(crate) fn member_ids(id: String, statuses: Vec<Status>) -> impl Query<Output
 pub(crate) fn members_needing_attention(id: String) -> impl Query<Output = Vec<Member>> {
     query("find the tasks of a batch that need attention", move |conn| {
         let Some(batch) = batch_row(conn, &id)? else { return Ok(Vec::new()) };
-        let flagged = schedule_runs::table.select(schedule_runs::id).filter(NEEDS_ATTENTION);
         // The margin allows for the clocks of other hosts.
-        let flagged = flagged.filter(schedule_runs::updated_at.ge(batch.created_at - 3600.0));
-        let flagged: Vec<String> = flagged.filter(Condition(NOT_DISCARDED)).load(conn)?;
+        let flagged = needing_attention(batch.created_at - 3600.0, u32::MAX).run(conn)?;
         let ids = Ids::new(conn, flagged);
         let mut found: Vec<Member> = Kept(members::table.filter(ids.have("task_id"))).load(conn)?;
         found.retain(|member| member.batch_id == id);

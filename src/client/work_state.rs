@@ -1,0 +1,374 @@
+//! Gathers the facts about pieces of work from the store and from git, and has their state [decided](decide).
+
+use std::collections::{HashMap, HashSet};
+
+use super::Queue;
+use super::listing::MOST_COUNTED;
+use super::merge::git_facts::Answer;
+use super::merge::inbox::Entry;
+use crate::agents::{AGENTS, Agent};
+use crate::domain::batch::Batch;
+use crate::domain::merge::{MergeRequest, TaskResult, merged_branch};
+use crate::domain::secret::masked;
+use crate::domain::status::Status;
+use crate::domain::work::advice::{Branches, Destination, Means, next_steps};
+use crate::domain::work::facts::{Facts, Location, MergeOutcome, Role, Unfinished};
+use crate::domain::work::released;
+use crate::domain::work::state::{Decision, WorkState, decide};
+use crate::domain::worktree::TARGET;
+use crate::error::Error;
+use crate::report::work::{Details, WorkSummary};
+use crate::store::Run;
+use crate::store::ops::{
+    StoredResult, StoredTurns, discarded_among, failed_work, recent_work, retried_among,
+    stored_results, stored_turns, turns_of, unanswered,
+};
+use crate::worktree::{BranchSummary, Misfit};
+
+/// A larger batch is described by the statuses of its tasks, since git would take too long.
+const MAX_PIECES: u32 = 500;
+
+/// A piece of work with its state.
+#[derive(Debug, Clone)]
+pub(super) struct Piece {
+    /// The latest turn that the user has asked for.
+    pub turn: Run,
+    pub facts: Facts,
+    pub decision: Decision,
+    pub summary: WorkSummary,
+}
+
+/// Whether screens show the state of a task's work in place of its status: it has a worktree or a coding agent, or is a merge.
+pub fn is_piece_of_work(task: &Run) -> bool {
+    task.execution_target.as_deref() == Some(TARGET)
+        || task.is_merge()
+        || Agent::named(&task.action_kind).is_some()
+}
+
+impl Queue {
+    /// Returns where the work of each of these tasks stands, by the id of the task. It asks git about those with a branch.
+    ///
+    /// ```
+    /// # tokio::runtime::Builder::new_current_thread().build().unwrap().block_on(async {
+    /// # use leasehold::{NewTask, Queue};
+    /// use leasehold::client::WorkState;
+    ///
+    /// # let dir = tempfile::tempdir()?;
+    /// # let queue = Queue::open(&format!("sqlite:{}", dir.path().join("queue.db").display()))?;
+    /// let id = queue.submit(NewTask::agent("say hi")).await?;
+    /// let states = queue.work_states([&queue.task(&id).await?]).await?;
+    /// assert_eq!(states[&id].state, WorkState::Waiting);
+    /// # Ok::<_, Box<dyn std::error::Error>>(()) }).unwrap();
+    /// ```
+    ///
+    /// # Errors
+    /// [`Error::Store`] when the store cannot be read. If git fails, the state is [unknown](super::WorkState::Unknown).
+    pub async fn work_states<'a>(
+        &self,
+        tasks: impl IntoIterator<Item = &'a Run>,
+    ) -> Result<HashMap<String, WorkSummary>, Error> {
+        self.abridged().states_given(&Vec::from_iter(tasks), &[]).await
+    }
+
+    /// As [`Queue::work_states`], but git is not asked again about the `known` results.
+    async fn states_given(
+        &self,
+        tasks: &[&Run],
+        known: &[Entry],
+    ) -> Result<HashMap<String, WorkSummary>, Error> {
+        let work_ids = self.work_ids(tasks).await?;
+        // A report does not search the base for an old result whose branch is gone, although it may be taken.
+        let known = Vec::from_iter(known.iter().filter(|it| it.location() != Location::Deleted));
+        let mut missing: HashSet<&String> = work_ids.values().collect();
+        for entry in &known {
+            missing.remove(&entry.stored.tree.tree_id);
+        }
+        let mut asked = Vec::new();
+        if !missing.is_empty() {
+            let tree_ids = missing.into_iter().cloned().collect();
+            let results = self.read(stored_results(Some(tree_ids))).await?;
+            asked = self.inbox(results, f64::NEG_INFINITY).await?.entries;
+        }
+        let entries = Vec::from_iter(known.into_iter().chain(&asked));
+        self.states_among(tasks, &work_ids, &entries).await
+    }
+
+    /// As [`Queue::work_states`], for one task.
+    ///
+    /// # Errors
+    /// As [`Queue::work_states`].
+    pub async fn work_state(&self, task: &Run) -> Result<WorkSummary, Error> {
+        Ok(self.work_states([task]).await?.remove(&task.id).unwrap_or_default())
+    }
+
+    /// Counts the [work of a batch](Batch::work) by its states, and returns the task and the state of each row. A batch of plain
+    /// commands, or of more than 500 tasks, stays as it is and returns none.
+    ///
+    /// # Errors
+    /// As [`Queue::work_states`].
+    pub async fn tally_work(&self, batch: &mut Batch) -> Result<Vec<(Run, WorkSummary)>, Error> {
+        self.tally_given(batch, &[]).await
+    }
+
+    /// As [`Queue::tally_work`], but git is not asked again about the `known` results.
+    pub(super) async fn tally_given(
+        &self,
+        batch: &mut Batch,
+        known: &[Entry],
+    ) -> Result<Vec<(Run, WorkSummary)>, Error> {
+        let queue = self.abridged();
+        let (first, others) = queue.first_tasks(batch, &[], 1).await?;
+        if !first.iter().any(is_piece_of_work) || others >= MAX_PIECES as usize {
+            return Ok(Vec::new());
+        }
+        let (tasks, _) = queue.first_tasks(batch, &[], MAX_PIECES).await?;
+        let mut states = queue.states_given(&Vec::from_iter(&tasks), known).await?;
+        batch.work = Some(states.values().map(|work| work.state).collect());
+        Ok(tasks
+            .into_iter()
+            .filter_map(|task| states.remove(&task.id).map(|it| (task, it)))
+            .collect())
+    }
+
+    /// Counts the recent pieces of work that need their user, and the tasks of the group `failed` that those stand for. Too much
+    /// work is not counted.
+    pub(super) async fn count_needing_user(
+        &self,
+        failed_count: usize,
+    ) -> Result<(usize, usize), Error> {
+        if failed_count >= MOST_COUNTED as usize {
+            return Ok((0, 0));
+        }
+        let since = self.window_start();
+        let kinds = AGENTS.iter().map(|agent| agent.name.to_owned()).collect();
+        let failed = self.read(failed_work(since, kinds)).await?;
+        let mut ids: HashSet<String> =
+            self.read(recent_work(since, MAX_PIECES + 1)).await?.into_iter().collect();
+        ids.extend(failed.iter().cloned());
+        if ids.is_empty() || ids.len() > MAX_PIECES as usize {
+            return Ok((0, 0));
+        }
+        let tasks = self.abridged().tasks_by_id(ids.into_iter().collect()).await?;
+        let states = self.work_states(&tasks).await?.into_values();
+        let stuck = states.filter(|work| work.state == WorkState::NeedsYou);
+        Ok((stuck.map(|work| work.task).collect::<HashSet<_>>().len(), failed.len()))
+    }
+
+    /// The ids of the tasks whose agents still wait for a reply.
+    pub(super) async fn awaiting_reply(&self) -> Result<Vec<String>, Error> {
+        let queue = self.abridged();
+        let asking = queue.tasks_by_id(queue.read(unanswered()).await?).await?;
+        let states = queue.work_states(&asking).await?;
+        let is_open = |id: &String| states.get(id).is_none_or(|work| !work.is_settled());
+        Ok(asking.into_iter().map(|task| task.id).filter(is_open).collect())
+    }
+
+    /// The id of the piece of work of each task that may share one with others.
+    pub(super) async fn work_ids(&self, tasks: &[&Run]) -> Result<HashMap<String, String>, Error> {
+        let turn_of = |task: &Run| task.merge_request().map_or(task.id.clone(), |it| it.task);
+        let shared = tasks.iter().filter(|task| task.is_work() || task.is_merge());
+        let turn_ids = Vec::from_iter(shared.map(|task| (task.id.clone(), turn_of(task))));
+        if turn_ids.is_empty() {
+            return Ok(HashMap::new());
+        }
+        let turns =
+            self.read(turns_of(turn_ids.iter().map(|(_, id)| id.clone()).collect())).await?;
+        Ok(turn_ids.iter().map(|(id, turn)| (id.clone(), turns.work_id(turn).clone())).collect())
+    }
+
+    /// The states of tasks whose worktrees, if they have any, are among `entries`.
+    pub(super) async fn states_among(
+        &self,
+        tasks: &[&Run],
+        work_ids: &HashMap<String, String>,
+        entries: &[&Entry],
+    ) -> Result<HashMap<String, WorkSummary>, Error> {
+        let of_entry = |it: &&Entry| (it.stored.tree.tree_id.clone(), it.piece.summary.clone());
+        let mut by_work: HashMap<String, WorkSummary> = entries.iter().map(of_entry).collect();
+        let others = work_ids.values().filter(|id| !by_work.contains_key(*id));
+        let mut turns = self.read(stored_turns(others.cloned().collect())).await?;
+
+        // A plain command is a piece of work by itself, and so is a merge whose work was removed.
+        let is_alone = |task: &&&Run| {
+            let work_id = work_ids.get(&task.id);
+            work_id.is_none_or(|id| !by_work.contains_key(id) && !turns.contains_key(id))
+        };
+        let alone = Vec::from_iter(tasks.iter().filter(is_alone));
+        let ended =
+            Vec::from_iter(alone.iter().filter(|it| it.has_ended()).map(|it| it.id.clone()));
+        let mut retried = HashSet::new();
+        let mut discarded = HashSet::new();
+        if !ended.is_empty() {
+            retried = self.read(retried_among(ended.clone())).await?;
+            discarded = self.read(discarded_among(ended)).await?;
+        }
+        for task in alone {
+            let own = StoredTurns {
+                is_retried: retried.contains(&task.id),
+                is_discarded: discarded.contains(&task.id),
+                ..StoredTurns::of(task)
+            };
+            turns.insert(task.id.clone(), own);
+        }
+
+        let unfinished = turns.values().filter_map(|it| Some(&it.unfinished.as_ref()?.0));
+        let interrupted = self.interrupted(Vec::from_iter(unfinished)).await?;
+        for (id, turns) in turns {
+            let is_interrupted =
+                turns.unfinished.as_ref().is_some_and(|(task, _)| interrupted.contains(&task.id));
+            by_work.insert(id, summary_without_branch(&turns, is_interrupted));
+        }
+        let state_of = |task: &&Run| {
+            let shared = work_ids.get(&task.id).and_then(|id| by_work.get(id));
+            Some((task.id.clone(), shared.or(by_work.get(&task.id))?.clone()))
+        };
+        Ok(tasks.iter().filter_map(state_of).collect())
+    }
+
+    /// Decides the state of work with a worktree. `merged` is the merged branch of its base.
+    pub(super) async fn entry(
+        &self,
+        stored: StoredResult,
+        turns: StoredTurns,
+        git: Answer,
+        merged: Option<&BranchSummary>,
+    ) -> Result<Entry, Error> {
+        let last_merge = stored.last_merge.as_ref();
+        let merging = last_merge.filter(|last| !last.has_ended());
+        let unfinished = merging
+            .map(|last| (last, role_in_merge(last)))
+            .or(turns.unfinished.as_ref().map(|(task, role)| (task, *role)));
+        let is_interrupted = !self.interrupted(unfinished.map(|(task, _)| task)).await?.is_empty();
+        let facts = Facts {
+            unfinished: unfinished.map(|(task, role)| progress_of(task, role, is_interrupted)),
+            merge: merge_outcome(&stored, &turns.latest),
+            location: git.branch.location,
+            has_conflict: git.branch.conflict.is_some(),
+            is_empty: stored.tree.is_committed && stored.tree.stat.files == 0,
+            is_in_merged_branch: git.branch.rank.is_some() && !git.is_taken(),
+            is_base_gone: git.is_base_gone,
+            ..facts_of_turns(&turns, is_interrupted)
+        };
+        let decision = decide(&facts);
+
+        let stand_in = || Destination { branch: stored.base_branch.clone(), ..Default::default() };
+        let destination = git.destination.clone().unwrap_or_else(stand_in);
+        let misfit = merged.and_then(|branch| branch.misfit);
+        let branches = stored.work.branch.clone().filter(|_| stored.tree.is_committed);
+        let means = Means {
+            was_repaired: !stored.repair_ids.is_empty(),
+            last_merge: last_merge.map(|last| last.id.clone()),
+            branches: branches.map(|own| Branches {
+                own,
+                merged: merged_branch(&stored.base_branch),
+                destination: destination.clone(),
+                is_of_clone: stored.tree.remote.is_some(),
+                has_lost_start: git.branch.has_lost_start,
+                needs_rebuild: misfit.is_some_and(|it| it != Misfit::LacksNewCommits),
+            }),
+            ..means_of_turns(&turns)
+        };
+        let repaired = self.repaired_request(last_merge).await?;
+        let details = Details {
+            turn: &turns.latest,
+            last_merge,
+            repaired: repaired.as_ref(),
+            base_branch: &stored.base_branch,
+            destination: &destination.branch,
+            conflict: git.branch.conflict.as_deref(),
+            rest: Some(&git.branch.rest),
+            old_merged_branch: git.branch.old_merged_branch.as_deref(),
+            host: stored.tree.imported_host().unwrap_or(&stored.tree.host),
+            git_error: git.error.as_deref(),
+        };
+        let asking_repair = last_merge.filter(|_| facts.merge == MergeOutcome::RepairAsks);
+        let subject = asking_repair.unwrap_or(&turns.latest);
+        let steps = next_steps(decision.reason, &facts, &means);
+        let summary = details.summary(&facts, decision, steps, &subject.id);
+
+        let problem = released::result_problem(&facts, merging.is_some());
+        let result = TaskResult {
+            state: released::result_state(&facts, merging.is_some()),
+            merged_branch: merged_branch(&stored.base_branch),
+            base_branch: stored.base_branch.clone(),
+            merge_task: means.last_merge,
+            repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
+            problem: problem.map(|reason| masked(&details.merge_problem(&facts, reason))),
+            has_revert: merging.is_some_and(|last| role_in_merge(last) == Role::Revert),
+        };
+        let piece = Piece { turn: turns.latest, facts, decision, summary };
+        Ok(Entry { stored, git, piece, result })
+    }
+
+    /// The merge that a repair was for, if the merge queue has stopped at that repair.
+    async fn repaired_request(&self, last: Option<&Run>) -> Result<Option<MergeRequest>, Error> {
+        let Some(repair) = last.filter(|last| last.has_ended() && !last.is_merge()) else {
+            return Ok(None);
+        };
+        let settings = self.settings_of(repair).await?.and_then(|stored| stored.settings.ok());
+        Ok(settings.and_then(|settings| settings.options().repair))
+    }
+}
+
+/// The state of one task by its row alone.
+pub(super) fn summary_of_task(task: &Run) -> WorkSummary {
+    summary_without_branch(&StoredTurns::of(task), false)
+}
+
+fn summary_without_branch(turns: &StoredTurns, is_interrupted: bool) -> WorkSummary {
+    let facts = facts_of_turns(turns, is_interrupted);
+    let decision = decide(&facts);
+    let steps = next_steps(decision.reason, &facts, &means_of_turns(turns));
+    Details::of(&turns.latest).summary(&facts, decision, steps, &turns.latest.id)
+}
+
+fn facts_of_turns(turns: &StoredTurns, is_interrupted: bool) -> Facts {
+    let unfinished = turns.unfinished.as_ref();
+    Facts {
+        unfinished: unfinished.map(|(task, role)| progress_of(task, *role, is_interrupted)),
+        has_turn_changes: turns.has_changes,
+        is_retried: turns.is_retried,
+        is_discarded: turns.is_discarded,
+        ..turns.latest.facts()
+    }
+}
+
+fn means_of_turns(turns: &StoredTurns) -> Means {
+    Means {
+        has_agent: turns.has_session,
+        has_started: turns.latest.lease_attempts > 0,
+        ..Means::default()
+    }
+}
+
+/// An interrupted task has no process, and waits for a worker.
+fn progress_of(task: &Run, role: Role, is_interrupted: bool) -> Unfinished {
+    Unfinished { role, is_running: task.state() == Some(Status::Running) && !is_interrupted }
+}
+
+fn role_in_merge(step: &Run) -> Role {
+    match step.merge_request() {
+        Some(request) if request.is_revert => Role::Revert,
+        Some(_) => Role::Merge,
+        None => Role::Repair,
+    }
+}
+
+fn merge_outcome(stored: &StoredResult, turn: &Run) -> MergeOutcome {
+    let Some(last) = stored.last_merge.as_ref().filter(|last| last.has_ended()) else {
+        let is_held_back = stored.is_held_back && stored.last_merge.is_none();
+        return if is_held_back { MergeOutcome::HeldBack } else { MergeOutcome::NotRequested };
+    };
+    // A reply that has ended before it got the worktree is not in the result's chain of merges.
+    let is_before_turn = turn.id != stored.task.id && last.created_at < turn.created_at;
+    match (role_in_merge(last), last.state()) {
+        (Role::Repair, _) if last.needs_reply() => MergeOutcome::RepairAsks,
+        (Role::Repair, _) => MergeOutcome::Stopped,
+        (_, Some(Status::Cancelled)) => MergeOutcome::Cancelled,
+        (Role::Revert, Some(Status::Completed)) => MergeOutcome::Reverted,
+        (Role::Revert, _) => MergeOutcome::RevertFailed,
+        (_, Some(Status::Completed)) if is_before_turn => MergeOutcome::NotRequested,
+        (_, Some(Status::Completed)) => MergeOutcome::Passed,
+        _ => MergeOutcome::Stopped,
+    }
+}

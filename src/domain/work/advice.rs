@@ -1,0 +1,283 @@
+//! What to type next. A command is advised only if it would not be refused.
+
+use super::facts::{Facts, Location, Obscurity, TurnOutcome};
+use super::state::WorkReason;
+use crate::domain::text::quote::shell_word;
+
+/// What decides which commands work, besides the [`Facts`].
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Means {
+    /// Whether a coding agent does the work, and can get a reply.
+    pub has_agent: bool,
+    /// Whether the latest turn has started, and so has a log.
+    pub has_started: bool,
+    /// Whether its merge has had repairs.
+    pub was_repaired: bool,
+    /// The id of its last merge, repair or revert.
+    pub last_merge: Option<String>,
+    pub branches: Option<Branches>,
+}
+
+/// The branches of work that has committed changes.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Branches {
+    pub own: String,
+    pub merged: String,
+    pub destination: Destination,
+    /// Whether it ran in a worker's clone, which has no merge queue.
+    pub is_of_clone: bool,
+    /// Whether the base lacks the commit that the work has started from.
+    pub has_lost_start: bool,
+    /// Whether the merged branch no longer fits its base, and must be rebuilt before it is taken.
+    pub needs_rebuild: bool,
+}
+
+/// The branch that a result is meant for, as the reader of the advice finds it.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Destination {
+    pub branch: String,
+    /// Whether `branch` stands in for a base that is no local branch.
+    pub is_substitute: bool,
+    /// The checkout to run git in, if that is not the reader's.
+    pub directory: Option<String>,
+    /// Whether that checkout has another branch checked out.
+    pub needs_switch: bool,
+}
+
+impl Destination {
+    /// The git command that takes a branch. On another branch, a plain `git merge` would bring all of the base along:
+    ///
+    /// ```text
+    /// main                        A          `git merge` here brings F too
+    ///                              \
+    /// feature                       F
+    ///                                \
+    /// leasehold-merged/feature        W
+    /// ```
+    pub fn take(&self, branch: &str) -> String {
+        let git = match &self.directory {
+            Some(directory) => format!("git -C {}", shell_word(directory)),
+            None => "git".into(),
+        };
+        let merge = format!("{git} merge {}", shell_word(branch));
+        if self.needs_switch {
+            format!("{git} switch {} && {merge}", shell_word(&self.branch))
+        } else {
+            merge
+        }
+    }
+
+    /// The command that queues the merges of these tasks.
+    pub fn merge(&self, tasks: &str) -> String {
+        if self.is_substitute {
+            format!("leasehold merge {tasks} --into {}", shell_word(&self.branch))
+        } else {
+            format!("leasehold merge {tasks}")
+        }
+    }
+}
+
+/// A command to type.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Step {
+    Why,
+    Wait,
+    Show,
+    Log,
+    /// With the id of the merge or the repair.
+    MergeLog(String),
+    Diff,
+    Reply,
+    /// A reply that asks the agent to merge this base branch.
+    ReplyToMerge(String),
+    Retry,
+    RetryOnNewBase,
+    Merge(Destination, MergeCost),
+    /// With the branch to take.
+    Take(Destination, String),
+    Import,
+    Discard,
+}
+
+/// What to know before a merge.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum MergeCost {
+    Usual,
+    /// It only runs the check again.
+    Recheck,
+    /// It brings the merged branch up to date.
+    Rebuild,
+    /// Earlier repairs have failed, and it may pay for more.
+    MoreRepairs,
+    /// It fails, unless the user has resolved the conflict. No agent can.
+    OwnResolution,
+}
+
+/// The commands to choose from, the recommended one first.
+pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Vec<Step> {
+    let merge = |cost| merge_step(facts, means, cost);
+    let reply = means.has_agent.then_some(Step::Reply);
+    let log = means.has_started.then_some(Step::Log);
+    let diff = means.branches.as_ref().map(|_| Step::Diff);
+    let merge_log = means.last_merge.clone().map(Step::MergeLog);
+    let discard = Some(Step::Discard);
+    let steps = match reason {
+        WorkReason::FirstTurn | WorkReason::Reply => vec![Some(Step::Wait), Some(Step::Why)],
+        WorkReason::Merge | WorkReason::Repair | WorkReason::Revert => vec![Some(Step::Wait)],
+        WorkReason::Question if facts.has_red_base => {
+            vec![Some(Step::Reply), Some(after_red_base(facts, means))]
+        }
+        WorkReason::Question | WorkReason::Blocked => vec![Some(Step::Reply)],
+        WorkReason::RedBase if facts.turn == TurnOutcome::Blocked => {
+            vec![Some(after_red_base(facts, means)), reply]
+        }
+        WorkReason::RedBase => vec![Some(after_red_base(facts, means))],
+        WorkReason::CheckFailed if means.has_agent => vec![reply, discard],
+        WorkReason::CheckFailed | WorkReason::Failed => vec![log, Some(Step::Retry)],
+        WorkReason::Expired => vec![Some(Step::Retry)],
+        WorkReason::DependencyFailed => vec![Some(Step::Show)],
+        WorkReason::Doubt if facts.location.is_open() => vec![diff, merge(MergeCost::Usual)],
+        WorkReason::Doubt => vec![reply.or(log), discard],
+        WorkReason::Conflict => vec![diff, resolve_step(means), merge(conflict_cost(means))],
+        WorkReason::MergeFailed if means.was_repaired => {
+            vec![merge_log, reply, merge(MergeCost::MoreRepairs)]
+        }
+        WorkReason::MergeFailed if facts.has_conflict => {
+            vec![merge_log, merge(conflict_cost(means))]
+        }
+        WorkReason::MergeFailed => vec![merge_log, merge(MergeCost::Usual)],
+        WorkReason::PartlyTaken | WorkReason::Reverted | WorkReason::SetAside => {
+            vec![diff, discard, merge(MergeCost::Usual)]
+        }
+        WorkReason::ChangedSinceMerge => vec![diff, merge(MergeCost::Usual)],
+        WorkReason::RevertFailed => vec![merge_log],
+        WorkReason::InMergedBranch => vec![means.branches.as_ref().map(take_merged)],
+        // `git merge` would bring back what a rebase has replaced:
+        //
+        //     main    A───C───B'
+        //              \
+        //     work      B───W
+        WorkReason::OnOwnBranch if means.branches.as_ref().is_some_and(|it| it.has_lost_start) => {
+            vec![merge(MergeCost::Usual)]
+        }
+        WorkReason::OnOwnBranch => vec![means.branches.as_ref().map(take_own)],
+        WorkReason::BaseGone => vec![merge(MergeCost::Usual)],
+        WorkReason::NotImported => vec![Some(Step::Import)],
+        WorkReason::RepositoryGone => vec![discard],
+        WorkReason::InBaseBranch
+        | WorkReason::Completed
+        | WorkReason::Discarded
+        | WorkReason::Cancelled
+        | WorkReason::Retried
+        | WorkReason::BranchDeleted
+        | WorkReason::OtherHost
+        | WorkReason::GitFailed
+        | WorkReason::UnknownStatus => Vec::new(),
+    };
+    steps.into_iter().flatten().collect()
+}
+
+/// `leasehold merge` where it works, and git where there is no merge queue.
+fn merge_step(facts: &Facts, means: &Means, cost: MergeCost) -> Option<Step> {
+    let branches = means.branches.as_ref()?;
+    match facts.location {
+        Location::NotImported => Some(Step::Import),
+        Location::Unknown(Obscurity::RepositoryGone) => Some(Step::Discard),
+        Location::Unknown(Obscurity::GitFailed) | Location::BaseBranch => None,
+        Location::Unknown(Obscurity::OtherHost) if branches.is_of_clone => None,
+        _ if branches.is_of_clone => Some(take_own(branches)),
+        _ => Some(Step::Merge(branches.destination.clone(), cost)),
+    }
+}
+
+/// A merge checks the work again without running its agent, so it is the free way out.
+fn after_red_base(facts: &Facts, means: &Means) -> Step {
+    let Some(branches) = &means.branches else { return Step::RetryOnNewBase };
+    if branches.is_of_clone {
+        return Step::ReplyToMerge(branches.destination.branch.clone());
+    }
+    let recheck = merge_step(facts, means, MergeCost::Recheck);
+    recheck.unwrap_or_else(|| Step::ReplyToMerge(branches.destination.branch.clone()))
+}
+
+/// In a worker's clone no merge asks the agent, so a reply must.
+fn resolve_step(means: &Means) -> Option<Step> {
+    let branches = means.branches.as_ref().filter(|it| it.is_of_clone && means.has_agent)?;
+    Some(Step::ReplyToMerge(branches.destination.branch.clone()))
+}
+
+fn conflict_cost(means: &Means) -> MergeCost {
+    if means.has_agent { MergeCost::Usual } else { MergeCost::OwnResolution }
+}
+
+fn take_own(branches: &Branches) -> Step {
+    Step::Take(branches.destination.clone(), branches.own.clone())
+}
+
+fn take_merged(branches: &Branches) -> Step {
+    if branches.needs_rebuild {
+        Step::Merge(branches.destination.clone(), MergeCost::Rebuild)
+    } else {
+        Step::Take(branches.destination.clone(), branches.merged.clone())
+    }
+}
+
+impl Step {
+    /// The command for the task with this name or id, which is quoted for a shell.
+    pub fn command(&self, task: &str) -> String {
+        match self {
+            Step::Why => format!("leasehold why {task}"),
+            Step::Wait | Step::Import => format!("leasehold wait {task}"),
+            Step::Show => format!("leasehold show {task}"),
+            Step::Log => format!("leasehold log {task}"),
+            Step::MergeLog(id) => format!("leasehold log {id:.8}"),
+            Step::Diff => format!("leasehold diff {task}"),
+            Step::Reply => format!("leasehold reply {task} TEXT"),
+            Step::ReplyToMerge(base) => {
+                let prompt = format!("Merge {base}, and resolve any conflicts");
+                format!("leasehold reply {task} {}", shell_word(&prompt))
+            }
+            Step::Retry => format!("leasehold retry {task}"),
+            Step::RetryOnNewBase => format!("leasehold retry {task} --update-base"),
+            Step::Merge(destination, _) => destination.merge(task),
+            Step::Take(destination, branch) => destination.take(branch),
+            Step::Discard => format!("leasehold discard {task}"),
+        }
+    }
+
+    /// What the command does. It follows the command in a sentence.
+    pub fn purpose(&self) -> &'static str {
+        match self {
+            Step::Why => "explains what it waits for",
+            Step::Wait => "waits for its end",
+            Step::Show => "names its dependencies",
+            Step::Log => "shows its output",
+            Step::MergeLog(_) => "shows the output of its merge",
+            Step::Diff => "shows its changes",
+            Step::Reply => "answers its agent",
+            Step::ReplyToMerge(_) => "lets its agent catch up with the base",
+            Step::Retry => "runs it again",
+            Step::RetryOnNewBase => "runs it again, once the base passes",
+            Step::Merge(_, MergeCost::Usual) => "merges it",
+            Step::Merge(_, MergeCost::Recheck) => {
+                "checks the work again once the base passes, instead of paying for a retry"
+            }
+            Step::Merge(_, MergeCost::Rebuild) => "rebuilds the merged branch on its base",
+            Step::Merge(_, MergeCost::MoreRepairs) => {
+                "may pay for more repairs, unless you fix its branch first"
+            }
+            Step::Merge(_, MergeCost::OwnResolution) => {
+                "merges it, once you have resolved the conflict on its branch"
+            }
+            Step::Take(..) => "takes it",
+            Step::Import => "imports its branch",
+            Step::Discard => "drops it",
+        }
+    }
+
+    /// Whether the command misleads without its purpose.
+    pub fn has_condition(&self) -> bool {
+        matches!(self, Step::RetryOnNewBase)
+            || matches!(self, Step::Merge(_, cost) if *cost != MergeCost::Usual)
+    }
+}

@@ -1,0 +1,20 @@
+//! A piece of work: a task with its attempts, replies, repairs and merges.
+//!
+//! Each question about it has one pure function, with a table of cases beside it:
+//!
+//! | question | file |
+//! |---|---|
+//! | Why does this need me? | [`state`], from the [`facts`] |
+//! | What do I type next? | [`advice`] |
+//! | Why was it paid again? | [`payment`] |
+//! | Why does it count as taken? | [`taken`] |
+//! | What do scripts get? | [`released`] |
+
+pub(crate) mod advice;
+pub(crate) mod facts;
+pub(crate) mod ids;
+pub(crate) mod payment;
+pub(crate) mod released;
+pub(crate) mod state;
+pub(crate) mod taken;
+pub(crate) mod tally;
