@@ -108,9 +108,9 @@ pub use crate::domain::spec::NewTaskRefusal;
 pub use crate::domain::work::state::{WorkReason, WorkState};
 pub use crate::domain::work::tally::WorkTally;
 pub use crate::guardian::{GapCause, LogGap, LogStream};
-pub use crate::report::ResultGroup;
 pub use crate::report::merged::{HeldResult, SetAsideBranch};
 pub use crate::report::payers::PayerCost;
+pub use crate::report::sections::ResultGroup;
 pub use crate::report::work::WorkSummary;
 pub use crate::report::{
     BlockedTasks, CheckResult, ClosedLimit, KeptWorktree, MergedBranch, Notice, NoticeSubject,

@@ -379,7 +379,12 @@ impl Queue {
             } else if is_completed && selection.statuses.is_empty() {
                 report.skipped.push(LeftOut::new(label, LeftOutReason::Ended(Status::Completed)));
             } else if selection.statuses.is_empty() && task.is_question {
-                report.skipped.push(LeftOut::new(label, LeftOutReason::AwaitsReply));
+                let reason = if self.accepted_among(vec![task.id]).await?.is_empty() {
+                    LeftOutReason::AwaitsReply
+                } else {
+                    LeftOutReason::Merged
+                };
+                report.skipped.push(LeftOut::new(label, reason));
             } else if of_batch.is_some()
                 && selection.statuses.is_empty()
                 && let Some(status) = task.state().filter(|_| !task.is_failure)

@@ -9,7 +9,6 @@ use tokio::sync::watch;
 use super::pacer::Pacer;
 use super::reconnect::Reconnecting;
 use super::selection::Selection;
-use super::wait_outcome::first_failure;
 use super::{Queue, sleep};
 use crate::domain::batch::Batch;
 use crate::domain::erased::Sort;
@@ -128,13 +127,6 @@ pub struct Waited {
     pub removed: Vec<String>,
     /// The [last merges](Queue::last_merges) of the tasks. Merges and repairs are not in `ended`, but may be in `unfinished`.
     pub merges: Vec<Run>,
-}
-
-impl Waited {
-    /// Whether every task has completed, and so have their merges.
-    pub fn is_success(&self) -> bool {
-        self.unfinished.is_empty() && self.removed.is_empty() && first_failure(self).is_none()
-    }
 }
 
 impl Queue {

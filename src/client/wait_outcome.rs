@@ -37,6 +37,13 @@ impl Obstacle {
     }
 }
 
+impl Waited {
+    /// Whether every task has completed, and so have their merges.
+    pub fn is_success(&self) -> bool {
+        self.unfinished.is_empty() && self.removed.is_empty() && first_failure(self).is_none()
+    }
+}
+
 /// The outcome of a task by itself.
 pub fn outcome_of(task: &Run) -> WaitOutcome {
     WaitOutcome { status: task.state(), process_code: task.exit_code.filter(|_| task.has_ended()) }

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use super::Queue;
 use super::listing::MOST_COUNTED;
 use super::merge::git_facts::Answer;
-use super::merge::inbox::Entry;
+use super::merge::inbox::{Entry, Piece};
 use crate::agents::{AGENTS, Agent};
 use crate::domain::batch::Batch;
 use crate::domain::merge::{MergeRequest, TaskResult, merged_branch};
@@ -14,7 +14,7 @@ use crate::domain::status::Status;
 use crate::domain::work::advice::{Branches, Destination, Means, next_steps};
 use crate::domain::work::facts::{Facts, Location, MergeOutcome, Role, Unfinished};
 use crate::domain::work::released;
-use crate::domain::work::state::{Decision, WorkState, decide};
+use crate::domain::work::state::{WorkReason, WorkState, decide};
 use crate::domain::worktree::TARGET;
 use crate::error::Error;
 use crate::report::work::{Details, WorkSummary};
@@ -27,16 +27,6 @@ use crate::worktree::{BranchSummary, Misfit};
 
 /// A larger batch is described by the statuses of its tasks, since git would take too long.
 const MAX_PIECES: u32 = 500;
-
-/// A piece of work with its state.
-#[derive(Debug, Clone)]
-pub(super) struct Piece {
-    /// The latest turn that the user has asked for.
-    pub turn: Run,
-    pub facts: Facts,
-    pub decision: Decision,
-    pub summary: WorkSummary,
-}
 
 /// Whether screens show the state of a task's work in place of its status: it has a worktree or a coding agent, or is a merge.
 pub fn is_piece_of_work(task: &Run) -> bool {
@@ -67,7 +57,7 @@ impl Queue {
         &self,
         tasks: impl IntoIterator<Item = &'a Run>,
     ) -> Result<HashMap<String, WorkSummary>, Error> {
-        self.abridged().states_given(&Vec::from_iter(tasks), &[]).await
+        Box::pin(self.abridged().states_given(&Vec::from_iter(tasks), &[])).await
     }
 
     /// As [`Queue::work_states`], but git is not asked again about the `known` results.
@@ -90,7 +80,7 @@ impl Queue {
             asked = self.inbox(results, f64::NEG_INFINITY).await?.entries;
         }
         let entries = Vec::from_iter(known.into_iter().chain(&asked));
-        self.states_among(tasks, &work_ids, &entries).await
+        Box::pin(self.states_among(tasks, &work_ids, &entries)).await
     }
 
     /// As [`Queue::work_states`], for one task.
@@ -107,7 +97,7 @@ impl Queue {
     /// # Errors
     /// As [`Queue::work_states`].
     pub async fn tally_work(&self, batch: &mut Batch) -> Result<Vec<(Run, WorkSummary)>, Error> {
-        self.tally_given(batch, &[]).await
+        Box::pin(self.tally_given(batch, &[])).await
     }
 
     /// As [`Queue::tally_work`], but git is not asked again about the `known` results.
@@ -152,6 +142,19 @@ impl Queue {
         let states = self.work_states(&tasks).await?.into_values();
         let stuck = states.filter(|work| work.state == WorkState::NeedsYou);
         Ok((stuck.map(|work| work.task).collect::<HashSet<_>>().len(), failed.len()))
+    }
+
+    /// Those of these tasks whose work is ready, taken or being merged. Too many are not searched.
+    pub(super) async fn accepted_among(&self, ids: Vec<String>) -> Result<HashSet<String>, Error> {
+        if ids.is_empty() || ids.len() > MAX_PIECES as usize {
+            return Ok(HashSet::new());
+        }
+        let states = self.work_states(&self.abridged().tasks_by_id(ids).await?).await?;
+        let is_accepted = |work: &WorkSummary| {
+            matches!(work.state, WorkState::Ready | WorkState::Taken)
+                || matches!(work.reason, WorkReason::Merge | WorkReason::Repair)
+        };
+        Ok(states.into_iter().filter(|(_, work)| is_accepted(work)).map(|(id, _)| id).collect())
     }
 
     /// The ids of the tasks whose agents still wait for a reply.

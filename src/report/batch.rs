@@ -7,6 +7,7 @@ use super::{Report, ReportCounts, ReportedTask};
 use crate::domain::batch::Batch;
 use crate::domain::describe::quoted;
 use crate::domain::status::Status;
+use crate::domain::work::state::WorkState;
 
 /// A batch in a report. Its numbers cover all of its tasks, also those that ended before the period.
 #[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
@@ -39,6 +40,9 @@ pub struct ReportedBatch {
     /// Whether it has a failure that the user has not dealt with.
     #[serde(skip)]
     pub(crate) has_open_failure: bool,
+    /// How many of the cancelled tasks were replies, whose work is listed elsewhere.
+    #[serde(skip)]
+    pub(crate) cancelled_replies: usize,
 }
 
 /// Where a batch is listed.
@@ -66,6 +70,10 @@ impl ReportedBatch {
             failures: Vec::new(),
             waiting_reason: None,
             has_open_failure: batch.counts.open_failures() > 0,
+            cancelled_replies: batch
+                .work
+                .as_ref()
+                .map_or(0, |work| counts.cancelled.saturating_sub(work.count(WorkState::Dropped))),
         }
     }
 
@@ -98,7 +106,7 @@ impl ReportedBatch {
             _ if self.counts.attention > 0 => BatchSection::Attention,
             Some(Status::Queued | Status::Running) => BatchSection::Unfinished,
             Some(Status::Completed) => BatchSection::Done,
-            _ if self.counts.cancelled > 0 => BatchSection::Cancelled,
+            _ if self.counts.cancelled > self.cancelled_replies => BatchSection::Cancelled,
             _ => BatchSection::Done,
         }
     }

@@ -44,7 +44,7 @@ impl Report {
         }
         sections.push((
             "Cancelled",
-            with_batches(BatchSection::Cancelled, items(&self.cancelled)),
+            with_batches(BatchSection::Cancelled, some_items(self.cancelled_work())),
             more(self.omitted_cancelled()),
         ));
         let unfinished = some_items(self.unfinished_results());

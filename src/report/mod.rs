@@ -6,11 +6,13 @@ pub(crate) mod merged;
 pub(crate) mod payers;
 pub(crate) mod period;
 pub mod phrases;
-mod sections;
+mod reason;
+pub(crate) mod sections;
 mod task;
 #[cfg(test)]
 mod tests;
 mod text;
+mod tone;
 mod wording;
 pub(crate) mod work;
 
@@ -22,10 +24,10 @@ pub use batch::ReportedBatch;
 pub use merged::MergedBranch;
 use merged::SetAsideBranch;
 use payers::PayerCost;
-pub use sections::ResultGroup;
 pub(crate) use task::MAX_ANSWER_CHARS;
 pub use task::{CheckResult, ReportedBranch, ReportedTask};
-pub use text::{TextStyle, Tone};
+pub use text::TextStyle;
+pub use tone::Tone;
 pub use wording::{Notice, NoticeSubject};
 
 use crate::domain::ending::rounded_usd;

@@ -52,6 +52,11 @@ impl Report {
         self.results().filter(|task| is_unfinished(task.work.state)).collect()
     }
 
+    /// The cancelled tasks, without replies and merges whose work is listed elsewhere.
+    pub fn cancelled_work(&self) -> Vec<&ReportedTask> {
+        self.cancelled.iter().filter(|task| task.work.state == WorkState::Dropped).collect()
+    }
+
     fn results(&self) -> impl Iterator<Item = &ReportedTask> {
         self.still_open.iter().chain(&self.done)
     }

@@ -4,6 +4,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::batch::BatchSection;
 use super::merged::HeldResult;
+use super::tone::Tone;
 use super::work::mark_of;
 use super::{NoticeSubject, Report, ReportedBatch, ReportedTask};
 use crate::domain::harmless::{cut, harmless, one_line};
@@ -18,24 +19,6 @@ const NARROW: usize = 60;
 const MIN_WIDTH: usize = 20;
 const ANSWER_LINES: usize = 2;
 const OUTPUT_LINES: usize = 4;
-
-/// The meaning of a piece of text, from which a terminal can choose its colour.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Tone {
-    /// The headline.
-    Strong,
-    /// Headings and details.
-    Faint,
-    /// A success.
-    Good,
-    /// Something that waits or needs attention.
-    Warning,
-    /// A failure.
-    Bad,
-    /// Something that is running.
-    Active,
-}
 
 /// The layout of [`Report::to_text`]. The default has 100 columns and no colours.
 #[derive(Debug, Clone, Copy)]
@@ -228,7 +211,7 @@ impl Report {
         }
         sections.push((
             "CANCELLED".into(),
-            with_batches(BatchSection::Cancelled, rows(&self.cancelled)),
+            with_batches(BatchSection::Cancelled, some_rows(self.cancelled_work())),
             more(self.omitted_cancelled(), "--status cancelled"),
         ));
         let unfinished = some_rows(self.unfinished_results());

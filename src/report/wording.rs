@@ -61,8 +61,10 @@ impl Report {
         if counts.done + counts.attention + counts.cancelled + counts.superseded == 0 {
             parts.insert(0, "no tasks ended".into());
         }
+        let listed_elsewhere = self.cancelled.len() - self.cancelled_work().len()
+            + self.batches.iter().map(|batch| batch.cancelled_replies).sum::<usize>();
         let others = [
-            (counts.cancelled, "cancelled"),
+            (counts.cancelled.saturating_sub(listed_elsewhere), "cancelled"),
             (counts.running, "running"),
             (self.interrupted, "interrupted"),
             (counts.waiting.saturating_sub(self.interrupted), "waiting"),

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::Tone;
 use super::phrases::outcome_of;
-use super::task::{line_of_check, reason_of};
+use super::reason::{line_of_check, reason_of};
 use crate::domain::describe::quoted;
 use crate::domain::grounds::Unmet;
 use crate::domain::harmless::{cut, uncoloured};
@@ -217,6 +217,7 @@ impl<'a> Details<'a> {
             WorkReason::NotImported => "not imported".into(),
             WorkReason::BaseGone => format!("its base {base_branch} is gone"),
             WorkReason::InBaseBranch => format!("already in {destination}"),
+            WorkReason::InGoneBase => format!("it was in {base_branch}, which is gone"),
             WorkReason::Completed => "completed".into(),
             WorkReason::Discarded => "discarded".into(),
             WorkReason::Cancelled => outcome_of(self.turn).unwrap_or_else(|| "cancelled".into()),

@@ -23,10 +23,14 @@ pub(crate) fn note_of(task: &Run, work: &WorkSummary, is_retried: bool) -> Optio
     let stands_for_work = task.id == work.task || work.state == WorkState::Dropped;
     // The first turn is the row of its batch, and a completed one has nothing else to say.
     let is_silent = task.state() == Some(Status::Completed) && !task.is_merge();
-    if shows_state(task, work) && (stands_for_work || is_silent) {
-        work.note().map(Into::into)
-    } else {
+    if !shows_state(task, work) {
         with_retried(is_retried, outcome_of(task))
+    } else if stands_for_work || is_silent {
+        work.note().map(Into::into)
+    } else if task.is_merge() {
+        outcome_of(task)
+    } else {
+        outcome_of(task).map(|outcome| format!("this turn: {outcome}"))
     }
 }
 

@@ -335,8 +335,9 @@ class Mcp(Driver):
     def read(self, task: str) -> Fields:
         line, whole = self.tool("status", task=task), self.whole(task)
         assert not whole["branch"] or f"branch: {whole['branch']};" in line, line
-        head = " ".join(filter(None, (whole["short_id"], whole["name"], whole["status"])))
-        assert line.startswith(head), f"the tool `status` and the resource disagree: {line}"
+        name = " ".join(filter(None, (whole["short_id"], whole["name"])))
+        heads = tuple(f"{name} {it}" for it in (whole["status"], whole["work"]["state"].replace("_", " ")))
+        assert line.startswith(heads), f"the tool `status` and the resource disagree: {line}"
         return facts(whole)
 
     def dump(self, task: str) -> dict[str, str]:

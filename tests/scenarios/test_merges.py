@@ -36,8 +36,8 @@ class Merges(Scenario):
         added = self.server.run("add", "--merge", "--wait", "--name=new", "--cwd", self.project, "touch new")
         self.assertRegex(added.stderr.decode(), "merged into leasehold-merged/main.*not checked")
         merge = self.cli.whole("new")["result"]["merge_task"]
-        for verb in "show", "why":
-            self.assertRegex(self.cli.run(verb, "new"), f"result: .*{merge[:8]}")
+        self.assertIn(f"merge: see task {merge[:8]}", self.cli.run("show", "new"))
+        self.assertIn("ready: in leasehold-merged/main", self.cli.run("why", "new"))
         self.assertNotRegex(self.cli.run("show", merge), "base:|branch:|merge_repository")
         self.assertIn("git merge leasehold-merged/main", self.pages.page("/tasks/new").text)
         self.assertIn("only if that task completes", self.cli.run("discard", "--wait", "new"))
@@ -69,7 +69,7 @@ class Merges(Scenario):
         [merge] = self.queue.merge(task)["queued"]
         self.assertEqual(self.queue.wait(merge["id"], 60)["status"], "completed")
         self.assertEqual(self.server.status(merge["id"]), "failed")
-        self.assertIn("result: in leasehold-merged/main", self.mcp.tool("wait", task=task))
+        self.assertIn(": in leasehold-merged/main", self.mcp.tool("wait", task=task))
 
     def test_an_unfinished_merge_holds_the_wait_and_can_be_cancelled(self) -> None:
         self.done(command="touch {n}", each="n=a", name="held")

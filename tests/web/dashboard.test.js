@@ -143,7 +143,7 @@ test('the page of an agent follows its transcript, leads with its answer, and ta
   writeFileSync(join(server.home, 'go'), '');
   await page.locator('.result', { hasText: '<img src=x' }).getByText('WebFetch').waitFor();
   await page.locator('.log', { hasText: '<img src=x' }).waitFor();
-  await page.locator('h1').getByRole('img', { name: 'needs attention' }).waitFor();
+  await page.locator('h1').getByRole('img', { name: 'needs you' }).waitFor();
   assert.doesNotMatch(await page.locator('.log').innerText(), /"text"/);
   assert.equal(await page.evaluate(() => window.harmed), undefined);
   await page.getByRole('button', { name: 'Reply' }).click();

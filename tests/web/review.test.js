@@ -48,7 +48,7 @@ for (const width of [1280, 390]) test(`a night is reviewed at ${width} pixels`, 
   assert.equal(JSON.parse(await night.sh('leasehold workers --json')).length, 1);
   await page.getByRole('link', { name: 'Now' }).click();
   await page.getByRole('link', { name: '2 need you' }).click();
-  await page.getByRole('heading', { name: '4 ready, 2 need you' }).waitFor();
+  await page.getByRole('heading', { name: '1 ready, 3 done, 2 need you' }).waitFor();
   await page.waitForLoadState();
   const question = await page.getByText('Should the old date format still be accepted?').boundingBox();
   assert.ok(question.y + question.height < page.viewportSize().height, 'the question is on the first screen');
@@ -81,7 +81,7 @@ for (const width of [1280, 390]) test(`a night is reviewed at ${width} pixels`, 
   await decide('m');
   await page.getByText('git merge leasehold-merged/main').waitFor();
   await page.getByRole('button', { name: 'Reviewed', pressed: true }).waitFor();
-  await next('5 ready');
+  await next('2 ready, 3 done');
   await page.getByText('You have seen every result').waitFor();
   assert.equal(await night.sh('git merge -q leasehold-merged/main; tail -n 1 login.py; git branch --list "*export"'), 'wait_for_cookie()');
 

@@ -257,6 +257,65 @@ fn the_advice_names_the_base_and_outlives_it() {
 }
 
 #[test]
+fn work_stays_taken_when_its_base_is_polished_squashed_and_deleted() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.sh("git switch -qc feature; echo 1 >wip; git add .; git commit -qm wip");
+        repo.agent("polished", &["--merge", "--squash"], "echo rough >polished");
+        repo.agent("kept", &["--merge", "--squash"], "echo kept >kept");
+        repo.sh("git merge -q leasehold-merged/feature; echo fine >polished; git commit -qam fine");
+        repo.sh("git switch -q main; git merge -q --squash feature; git commit -qm feature");
+        repo.sh("git branch -qD feature");
+        assert_eq!(repo.stands("polished"), "taken in_gone_base");
+        assert_eq!(repo.stands("kept"), "taken in_base_branch");
+        assert!(!repo.run(&["report"]).contains("READY"));
+
+        repo.run(&["discard", "--merged"]);
+        assert_has(repo.branches(), "leasehold/polished");
+        assert!(!repo.says(0, &["prune"]).contains("skipped"));
+    });
+}
+
+#[test]
+fn accepted_failures_and_a_cancelled_reply_leave_no_trace_in_a_batch() {
+    in_repo(|repo| {
+        repo.with_identity();
+        let prompt = format!("touch {{n}}; test {{n}} = 1 || {}", ends_with("question"));
+        let check = ["--max-failures=1", "--check", "test ! -e ~/red"];
+        let batch = ["agent", "claude", "-n", "t", "--append", "--each", "n=1,2", &prompt];
+        let evening = [&batch[..], &check].concat();
+        repo.sh("touch ~/red");
+        repo.request(&evening);
+        repo.sh("rm ~/red");
+        repo.request(&["merge", "t.1", "t.2"]);
+        repo.run(&["reply", "t.1", "true"]);
+        repo.run(&["cancel", "t.1"]);
+        assert!(!repo.run(&["report"]).to_lowercase().contains("cancelled"));
+
+        repo.sh(&format!("git merge -q {MERGED}"));
+        assert!(!repo.says(0, &evening).contains("not queued again"));
+        let retried = repo.program(&["retry", "t"]).output().unwrap();
+        assert!(!String::from_utf8_lossy(&retried.stderr).contains("waiting for a reply"));
+        repo.work();
+        assert_eq!(repo.agent_runs(), 2);
+    });
+}
+
+#[test]
+fn the_notification_of_a_batch_has_the_states_of_its_work() {
+    in_repo(|repo| {
+        let prompt = format!("touch {{n}}; test {{n}} = 1 || {}", ends_with("question"));
+        let notify = "--notify=command:cat";
+        repo.request(&["agent", "claude", "-n", "t", "--each", "n=1,2", notify, &prompt]);
+        let sent = repo.bench.texts("SELECT CAST(payload AS TEXT) AS value FROM dispatch_outbox");
+        let sent: serde_json::Value = serde_json::from_str(&sent[0]).unwrap();
+        assert_eq!(sent["title"], "Batch t needs you");
+        assert_has(text(&sent["text"]), ": 1 ready, 1 needs you. See t.2.");
+        assert_eq!(sent["data"]["work"], serde_json::json!({"ready": 1, "needs_you": 1}));
+    });
+}
+
+#[test]
 fn after_a_rebase_the_advice_brings_no_old_commit_back() {
     in_repo(|repo| {
         repo.with_identity();

@@ -125,7 +125,7 @@ impl Project<'_> {
             let is_item = text(&task["name"]).starts_with("todo.");
             // `take` follows the advice for the merged branch, and the model lacks an item that is merged again.
             let commands = items(&task["work"]["next"]).iter().map(text).filter(|command| {
-                !command.contains(MERGED) && !(is_item && command.starts_with("leasehold merge"))
+                !(command.contains(MERGED) || is_item && command.starts_with("leasehold merge"))
             });
             let commands = Vec::from_iter(commands.filter(|_| is_own));
             if let Some(index) = dice.pick(0..commands.len()) {

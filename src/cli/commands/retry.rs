@@ -165,7 +165,9 @@ impl Retry {
         let is_narrowed = !self.statuses.is_empty() || self.since.is_some();
         for found in batches {
             let what = if is_narrowed { "no matching tasks" } else { "no failures" };
-            failure::say(&format!("{what} to retry in {}", batch::summary(found)));
+            let mut tallied = found.clone();
+            let shown = if queue.tally_work(&mut tallied).await.is_ok() { &tallied } else { found };
+            failure::say(&format!("{what} to retry in {}", batch::summary(shown)));
             for (command, purpose) in batch::remedies(queue, found, &[]).await {
                 failure::say(&format!("`{command}` {purpose}"));
             }

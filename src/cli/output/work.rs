@@ -60,10 +60,15 @@ pub(crate) async fn next_commands(
     let (red, others): (Vec<_>, Vec<_>) = stuck.partition(|it| it.reason == WorkReason::RedBase);
     let merged =
         states.iter().find(|work| work.state == WorkState::Ready && work.is_in_merged_branch);
+    let has_more = red.len() > MAX_RECHECKED || others.len() > MAX_ADVISED;
     let advised = red.into_iter().take(MAX_RECHECKED).chain(others.into_iter().take(MAX_ADVISED));
     let mut named = Vec::new();
     for work in advised.chain(merged) {
         named.push((*work, name_for(queue, work).await?));
     }
-    Ok(joint_advice(&named))
+    let mut commands = joint_advice(&named);
+    if has_more {
+        commands.push(("leasehold report".into(), "has the commands for the others"));
+    }
+    Ok(commands)
 }

@@ -66,6 +66,8 @@ pub struct KnownRow {
     pub is_discarded: bool,
     /// Whether its agent is waiting for a reply.
     pub needs_reply: bool,
+    /// Whether it did not complete, but its work is ready or taken all the same.
+    is_accepted: bool,
 }
 
 impl Appended {
@@ -106,6 +108,7 @@ impl Appended {
             let group = match row.status {
                 _ if row.is_discarded => ("discarded", RETRY),
                 _ if row.needs_reply => ("waiting for a reply", "see `leasehold report`"),
+                _ if row.is_accepted => continue,
                 Some(Status::Failed | Status::TimedOut) => ("failed", RETRY),
                 Some(status @ (Status::Cancelled | Status::Skipped)) => (status.as_str(), RETRY),
                 _ => continue,
@@ -438,12 +441,18 @@ impl Queue {
     ) -> Result<Vec<(Vec<String>, KnownRow)>, Error> {
         let members = self.read(batch_members(batch.id.clone(), Vec::new(), 0, u32::MAX)).await?;
         let (discarded, asking) = (self.read(discarded()).await?, self.awaiting_reply().await?);
+        let is_failed = |it: &&Member| {
+            Status::parse(&it.status).is_some_and(|it| it.is_terminal() && it != Status::Completed)
+        };
+        let failed = members.iter().filter(is_failed).map(|it| it.task_id.clone());
+        let accepted = self.accepted_among(failed.collect()).await?;
         let known = |Member { number, task_id: id, status, parameters, discarded_id, .. }| {
             let values: Vec<String> = serde_json::from_str(&parameters.0).unwrap_or_default();
             let row = KnownRow {
                 status: Status::parse(&status),
                 is_discarded: discarded_id.as_ref() == Some(&id) || discarded.contains(&id),
                 needs_reply: asking.contains(&id),
+                is_accepted: accepted.contains(&id),
                 task: TaskRef { id, name: Some(task_name(&batch.name, number)) },
             };
             (key.of(&values), row)

@@ -60,7 +60,10 @@ impl Answer {
     /// Whether the merged branch offers some version of all of it.
     pub fn is_on_offer(&self) -> bool {
         self.branch.rank.is_some()
-            && !matches!(self.branch.location, Location::BaseBranch | Location::PartlyTaken)
+            && !matches!(
+                self.branch.location,
+                Location::BaseBranch | Location::GoneBase | Location::PartlyTaken
+            )
     }
 }
 

@@ -9,23 +9,34 @@ use futures_util::future::{Either, select};
 
 use super::git_facts::{Answer, Answers, Question, ask_git};
 use crate::client::left_out::LeftOutReason;
-use crate::client::work_state::Piece;
 use crate::client::{Queue, sleep};
 use crate::config::host_name;
 use crate::domain::checkouts::Home;
 use crate::domain::merge::{ResultState, TaskResult, merged_branch};
 use crate::domain::status::Status;
-use crate::domain::work::facts::{Location, MergeOutcome};
+use crate::domain::work::facts::{Facts, Location, MergeOutcome};
+use crate::domain::work::state::Decision;
 use crate::domain::worktree::{TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::report::merged::{HeldResult, MergedBranch, SetAsideBranch};
+use crate::report::work::WorkSummary;
 use crate::store::ops::{
     StoredResult, StoredTurns, last_merges, merged_members, merges_among, stored_results,
     stored_turns, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
 use crate::worktree::{BranchSummary, Search, listed};
+
+/// A piece of work with its state.
+#[derive(Debug, Clone)]
+pub(in crate::client) struct Piece {
+    /// The latest turn that the user has asked for.
+    pub turn: Run,
+    pub facts: Facts,
+    pub decision: Decision,
+    pub summary: WorkSummary,
+}
 
 /// A piece of work with a worktree.
 #[derive(Debug, Clone)]
@@ -159,11 +170,16 @@ impl Queue {
     }
 
     /// Deleted branches of tasks that ended before `since` cost no call of git.
-    pub(in crate::client) async fn inbox(
+    pub(in crate::client) fn inbox(
         &self,
         results: Vec<StoredResult>,
         since: f64,
-    ) -> Result<Inbox, Error> {
+    ) -> impl Future<Output = Result<Inbox, Error>> {
+        // Every caller's future would hold this large one, and a server's threads have small stacks.
+        Box::pin(self.read_inbox(results, since))
+    }
+
+    async fn read_inbox(&self, results: Vec<StoredResult>, since: f64) -> Result<Inbox, Error> {
         let work_ids = results.iter().map(|it| it.tree.tree_id.clone()).collect();
         let mut turns = self.read(stored_turns(work_ids)).await?;
         let Answers { results: mut answers, bases } = self.ask_git(&results, since).await;
@@ -271,7 +287,7 @@ impl Queue {
                 };
                 let ids = stored.task_ids.iter().chain(&stored.merge_ids).chain(&result.merge_task);
                 held.extend(ids.map(|id| (id.clone(), reason())));
-            } else if entry.is_held() {
+            } else if entry.is_held() && !(git.is_base_gone && entry.location().is_taken()) {
                 let reason = || LeftOutReason::InMergedBranch(result.merged_branch.clone());
                 held.extend(stored.task_ids.iter().map(|id| (id.clone(), reason())));
             }

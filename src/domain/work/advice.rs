@@ -97,6 +97,8 @@ pub(crate) enum Step {
     Take(Destination, String),
     Import,
     Discard,
+    /// A discard that also takes an earlier version out of the merged branch.
+    Revert,
 }
 
 /// What to know before a merge.
@@ -120,14 +122,15 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
     let log = means.has_started.then_some(Step::Log);
     let diff = means.branches.as_ref().map(|_| Step::Diff);
     let merge_log = means.last_merge.clone().map(Step::MergeLog);
-    let discard = Some(Step::Discard);
+    let discard = Some(if facts.is_in_merged_branch { Step::Revert } else { Step::Discard });
     let steps = match reason {
         WorkReason::FirstTurn | WorkReason::Reply => vec![Some(Step::Wait), Some(Step::Why)],
         WorkReason::Merge | WorkReason::Repair | WorkReason::Revert => vec![Some(Step::Wait)],
         WorkReason::Question if facts.has_red_base => {
             vec![Some(Step::Reply), Some(after_red_base(facts, means))]
         }
-        WorkReason::Question | WorkReason::Blocked => vec![Some(Step::Reply)],
+        WorkReason::Question if !facts.location.is_taken() => vec![Some(Step::Reply)],
+        WorkReason::Question | WorkReason::Blocked => vec![Some(Step::Reply), discard],
         WorkReason::RedBase if facts.turn == TurnOutcome::Blocked => {
             vec![Some(after_red_base(facts, means)), reply]
         }
@@ -147,7 +150,7 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
         }
         WorkReason::MergeFailed => vec![merge_log, merge(MergeCost::Usual)],
         WorkReason::PartlyTaken | WorkReason::Reverted | WorkReason::SetAside => {
-            vec![diff, discard, merge(MergeCost::Usual)]
+            vec![diff, Some(Step::Discard), merge(MergeCost::Usual)]
         }
         WorkReason::ChangedSinceMerge => vec![diff, merge(MergeCost::Usual)],
         WorkReason::RevertFailed => vec![merge_log],
@@ -165,6 +168,7 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
         WorkReason::NotImported => vec![Some(Step::Import)],
         WorkReason::RepositoryGone => vec![discard],
         WorkReason::InBaseBranch
+        | WorkReason::InGoneBase
         | WorkReason::Completed
         | WorkReason::Discarded
         | WorkReason::Cancelled
@@ -241,7 +245,7 @@ impl Step {
             Step::RetryOnNewBase => format!("leasehold retry {task} --update-base"),
             Step::Merge(destination, _) => destination.merge(task),
             Step::Take(destination, branch) => destination.take(branch),
-            Step::Discard => format!("leasehold discard {task}"),
+            Step::Discard | Step::Revert => format!("leasehold discard {task}"),
         }
     }
 
@@ -272,12 +276,13 @@ impl Step {
             Step::Take(..) => "takes it",
             Step::Import => "imports its branch",
             Step::Discard => "drops it",
+            Step::Revert => "drops all of it, also the earlier version in the merged branch",
         }
     }
 
     /// Whether the command misleads without its purpose.
     pub fn has_condition(&self) -> bool {
-        matches!(self, Step::RetryOnNewBase)
+        matches!(self, Step::RetryOnNewBase | Step::Revert)
             || matches!(self, Step::Merge(_, cost) if *cost != MergeCost::Usual)
     }
 }

@@ -105,6 +105,8 @@ pub(crate) enum Location {
     SetAside,
     MergedBranch,
     BaseBranch,
+    /// The base branch had them when it was deleted or renamed. A squash of that branch may have changed them since.
+    GoneBase,
     /// Its branch is gone, and no other has the changes.
     Deleted,
     /// In the store, until its submitter imports the branch from a worker's clone.
@@ -121,6 +123,11 @@ pub(crate) enum Obscurity {
 }
 
 impl Location {
+    /// Whether the user has taken the changes.
+    pub fn is_taken(self) -> bool {
+        matches!(self, Location::BaseBranch | Location::GoneBase)
+    }
+
     /// Whether the changes are on a branch here, and neither merged nor taken.
     pub fn is_open(self) -> bool {
         matches!(

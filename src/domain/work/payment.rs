@@ -13,7 +13,8 @@
 //!    └──────────── passes ──────────┘         a repair that fails is decided on in the same way
 //! ```
 //!
-//! A usage limit, an outage, a rejected account or a lost worker is no setback. The attempt is resumed, and does not count.
+//! A reply or a retry that the user asks for always runs. A usage limit, an outage, a rejected account or a lost worker is no
+//! setback. The attempt is resumed, and does not count.
 
 use crate::domain::tasks::contract::StartFailure;
 use crate::domain::tasks::diagnosis::{CheckProgress, Diagnosis};
@@ -39,7 +40,7 @@ pub(crate) enum AgentFault {
     SessionLost,
     /// Another attempt would end in the same way, as with a prompt that is too long.
     Permanent {
-        /// Whether the retries are our default for agents. Otherwise the user has asked for them, and may rely on them.
+        /// Whether the retries are our default for agents. Those that the user has asked for are always granted.
         has_default_retries: bool,
     },
     Other,
@@ -69,7 +70,7 @@ pub(crate) struct FailedMerge {
     /// Whether it is a conflict, or a check that fails because of this work. A red base or an outage is neither.
     pub is_fault_of_work: bool,
     /// Whether the work has an agent's session, in which the user has not replied meanwhile.
-    pub has_free_agent: bool,
+    pub has_idle_agent: bool,
     /// How many repairs it has had.
     pub repairs: u32,
 }
@@ -90,7 +91,7 @@ pub(crate) enum Refusal {
     CheckDoesNotStart,
     /// The cause lies outside the work.
     NotItsFault,
-    NoFreeAgent,
+    NoIdleAgent,
     RepairHasOneAttempt,
     RepairsUsedUp,
 }
@@ -117,20 +118,21 @@ fn after_agent_fault(fault: AgentFault) -> Payment {
 }
 
 fn after_failed_check(check: &FailedCheck<'_>) -> Payment {
-    let max_failures = match check.start_failure {
+    let max_start_failures = match check.start_failure {
         // An agent cannot install a program.
         Some(StartFailure::UnknownProgram) => Some(1),
         // It may have broken a script of the project, and can mend that.
         Some(StartFailure::Other) => Some(2),
         None => None,
     };
-    if max_failures.is_some_and(|max| check.failures >= max) {
+    if max_start_failures.is_some_and(|max| check.failures >= max) {
         return Payment::Refused(Refusal::CheckDoesNotStart);
     }
     if max_failures_with_diagnosis(check).is_some_and(|max| check.failures_with_diagnosis >= max) {
         return Payment::Refused(Refusal::NotItsFault);
     }
-    // Attempts within each repair would multiply the cost. Its failure counts as one of the merge instead.
+    // Attempts within each repair would multiply the cost. Its failure counts as one of the merge instead, which may
+    // buy the next repair.
     if check.is_repair {
         return Payment::Refused(Refusal::RepairHasOneAttempt);
     }
@@ -148,6 +150,7 @@ fn max_failures_with_diagnosis(check: &FailedCheck<'_>) -> Option<u32> {
         //     3 tests fail  2 fail      1 fails     the same one fails
         //                   paid again  paid again  stops
         Diagnosis::RedBase(_) if check.progress == Some(CheckProgress::Made) => None,
+        // The user has said how many attempts it is worth.
         Diagnosis::RedBase(_) if check.has_max_failures => None,
         // Its task may be to mend the base, so it gets to see that output once.
         Diagnosis::RedBase(_) => Some(2),
@@ -162,8 +165,8 @@ fn max_failures_with_diagnosis(check: &FailedCheck<'_>) -> Option<u32> {
 fn after_failed_merge(merge: FailedMerge) -> Payment {
     if !merge.is_fault_of_work {
         Payment::Refused(Refusal::NotItsFault)
-    } else if !merge.has_free_agent {
-        Payment::Refused(Refusal::NoFreeAgent)
+    } else if !merge.has_idle_agent {
+        Payment::Refused(Refusal::NoIdleAgent)
     } else if merge.repairs >= MAX_REPAIRS {
         Payment::Refused(Refusal::RepairsUsedUp)
     } else {

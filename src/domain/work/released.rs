@@ -37,6 +37,9 @@ pub(crate) fn result_state(facts: &Facts, is_merging: bool) -> ResultState {
         Location::NotImported => ResultState::NotImported,
         Location::BaseBranch => ResultState::Taken,
         Location::MergedBranch => ResultState::Merged,
+        // `taken` would let `discard --merged` delete what may be the last branch with these changes.
+        Location::GoneBase if facts.is_in_merged_branch => ResultState::Merged,
+        Location::GoneBase => ResultState::Open,
         Location::Deleted => ResultState::Deleted,
         Location::NoBranch | Location::Unknown(_) => ResultState::Unknown,
         _ if facts.has_conflict => ResultState::Conflicting,

@@ -88,6 +88,8 @@ pub enum WorkReason {
     BaseGone,
     /// Taken: the base branch has it.
     InBaseBranch,
+    /// Taken: the base branch had it, and was then deleted or renamed.
+    InGoneBase,
     /// Done: it has no changes to take.
     #[default]
     Completed,
@@ -143,25 +145,24 @@ fn in_progress(unfinished: Unfinished) -> (WorkState, WorkReason) {
     (state, reason)
 }
 
-/// A retry replaces work that went wrong. It does not replace a good branch, or one that the user has merged or taken.
+/// A retry replaces work that went wrong. It does not replace a good result, or one that the user has merged or taken.
 fn is_replaced(facts: &Facts) -> bool {
-    let is_wanted = match facts.turn {
+    let is_still_wanted = match facts.turn {
         TurnOutcome::Completed => true,
         TurnOutcome::Doubted | TurnOutcome::ChangedNothing => facts.location != Location::NoBranch,
-        _ => facts.is_in_merged_branch || facts.location == Location::BaseBranch,
+        _ => facts.is_in_merged_branch || facts.location.is_taken(),
     };
-    facts.is_retried && !is_wanted
+    facts.is_retried && !is_still_wanted
 }
 
 /// The reason why the work needs its user, if it does.
 fn problem(facts: &Facts) -> Option<WorkReason> {
-    let of_turn = turn_problem(facts);
-    // Nothing else moves until an agent has its answer. Otherwise the merge has the later word.
+    // Nothing moves until an agent has its answer, so that comes first.
     if matches!(facts.turn, TurnOutcome::Question | TurnOutcome::Blocked) {
-        of_turn.or(merge_problem(facts))
-    } else {
-        merge_problem(facts).or(of_turn)
+        return turn_problem(facts).or(merge_problem(facts));
     }
+    // A merge follows the turn, so its problem is the more recent one.
+    merge_problem(facts).or(turn_problem(facts))
 }
 
 /// What is wrong with the latest turn, unless the user has dealt with that since.
@@ -173,7 +174,9 @@ pub(crate) fn turn_problem(facts: &Facts) -> Option<WorkReason> {
         TurnOutcome::ChangedNothing | TurnOutcome::Doubted => WorkReason::Doubt,
         // A question needs its answer, whatever the check says.
         TurnOutcome::Question => WorkReason::Question,
-        _ if facts.has_red_base => WorkReason::RedBase,
+        TurnOutcome::Blocked | TurnOutcome::CheckFailed if facts.has_red_base => {
+            WorkReason::RedBase
+        }
         TurnOutcome::Blocked => WorkReason::Blocked,
         TurnOutcome::CheckFailed => WorkReason::CheckFailed,
         TurnOutcome::Failed => WorkReason::Failed,
@@ -187,45 +190,55 @@ pub(crate) fn turn_problem(facts: &Facts) -> Option<WorkReason> {
 ///
 /// ```text
 /// turn fails ── you merge it, and the check passes                  settled
-/// turn fails ── you take its branch with git                        settled
+/// turn fails ── you take its branch with git, or delete it          settled
 /// turn asks ─── you merge it                                        the question is still open
 /// turn asks ─── you merge it ── you take the merged branch          settled
-/// turn merged ── reply fails, with no change ── you take the turn   the reply is still not done
+/// turn 1 is taken ── turn 2 fails before it changes a file          turn 2 is still not done
 /// ```
 fn is_turn_settled(facts: &Facts) -> bool {
     let has_passed_merge = facts.merge == MergeOutcome::Passed;
-    let is_closed = matches!(facts.location, Location::BaseBranch | Location::Deleted);
+    let is_taken = facts.location.is_taken();
+    let is_deleted = facts.location == Location::Deleted;
     match facts.turn {
-        TurnOutcome::Question => has_passed_merge && is_closed,
+        TurnOutcome::Question => has_passed_merge && (is_taken || is_deleted),
         // A check that passes shows that a red base no longer blocks the agent.
-        TurnOutcome::Blocked => has_passed_merge && (is_closed || facts.has_red_base),
-        TurnOutcome::Doubted => has_passed_merge || is_closed,
-        _ => {
-            let is_taken = facts.location == Location::BaseBranch && facts.has_turn_changes;
-            has_passed_merge || is_taken || facts.location == Location::Deleted
-        }
+        TurnOutcome::Blocked => has_passed_merge && (is_taken || is_deleted || facts.has_red_base),
+        TurnOutcome::Doubted => has_passed_merge || is_taken || is_deleted,
+        _ => has_passed_merge || (is_taken && facts.has_turn_changes) || is_deleted,
     }
 }
 
-/// What keeps the changes out of the merged branch, or in it against the user's will.
+/// What keeps the changes out of the merged branch, or in it against the user's will. The first arm that applies decides.
 pub(crate) fn merge_problem(facts: &Facts) -> Option<WorkReason> {
-    let may_be_open = facts.location.is_open() || matches!(facts.location, Location::Unknown(_));
-    let is_pointless = facts.is_empty && !facts.is_in_merged_branch && !facts.has_conflict;
+    let may_be_unmerged =
+        facts.location.is_open() || matches!(facts.location, Location::Unknown(_));
+    let has_nothing_to_merge = facts.is_empty && !facts.is_in_merged_branch && !facts.has_conflict;
     match (facts.location, facts.merge) {
+        // The user has discarded it, but it is still there.
         (Location::MergedBranch, MergeOutcome::RevertFailed) => Some(WorkReason::RevertFailed),
-        _ if !may_be_open => None,
+        // Whatever has happened before, it is merged, taken or gone now.
+        _ if !may_be_unmerged => None,
+        // Only the user knows whether the rest is wanted.
         (
             Location::PartlyTaken,
             MergeOutcome::NotRequested | MergeOutcome::HeldBack | MergeOutcome::Passed,
         ) => Some(WorkReason::PartlyTaken),
+
+        // The merge queue has given up.
         (_, MergeOutcome::RevertFailed) => Some(WorkReason::RevertFailed),
         (_, MergeOutcome::RepairAsks) => Some(WorkReason::Question),
-        (_, MergeOutcome::Passed) if is_pointless => None,
         (_, MergeOutcome::Stopped) => Some(WorkReason::MergeFailed),
+
+        // Its merge has passed, yet the merged branch lacks it.
+        (_, MergeOutcome::Passed) if has_nothing_to_merge => None,
         (Location::Reverted, MergeOutcome::Passed) => Some(WorkReason::Reverted),
         (Location::SetAside, MergeOutcome::Passed) => Some(WorkReason::SetAside),
+        (Location::OwnBranch, MergeOutcome::Passed) if !facts.has_conflict => {
+            Some(WorkReason::ChangedSinceMerge)
+        }
+
         _ if facts.has_conflict => Some(WorkReason::Conflict),
-        (Location::OwnBranch, MergeOutcome::Passed) => Some(WorkReason::ChangedSinceMerge),
+        // Its automatic merge was not started, because of a warning.
         (_, MergeOutcome::HeldBack) => Some(WorkReason::Doubt),
         _ => None,
     }
@@ -237,6 +250,7 @@ fn at_rest(facts: &Facts) -> (WorkState, WorkReason) {
     match (facts.location, facts.turn) {
         (_, TurnOutcome::Unknown) => (WorkState::Unknown, WorkReason::UnknownStatus),
         (Location::BaseBranch, _) => (WorkState::Taken, WorkReason::InBaseBranch),
+        (Location::GoneBase, _) => (WorkState::Taken, WorkReason::InGoneBase),
         (_, TurnOutcome::Cancelled) if !is_offered && facts.merge != MergeOutcome::Passed => {
             (WorkState::Dropped, WorkReason::Cancelled)
         }

@@ -2,7 +2,7 @@
 //!
 //! Users take a result by a merge, a squash, a rebase or a cherry-pick, and may edit or revert it afterwards. So its commits say
 //! little. `worktree/merge/evidence.rs` asks git for the [`Evidence`], and [`classify`] decides. If git fails, there is no
-//! evidence and no answer.
+//! evidence and no answer. A base branch that is gone is judged by the last commit that it had.
 //!
 //! In the drawings, `W` is the result's commit, and `W'` another commit with the same change.
 
@@ -17,7 +17,7 @@ pub(crate) enum Trace {
     MergedBranch,
     /// One of its commits has all of the result's lines.
     SameChange,
-    /// One of its commits has the result as the merged branch held it, but for one line or a tenth of them.
+    /// One of its commits has the result with small corrections: one line, or at most a tenth of its lines.
     CorrectedChange,
 }
 
@@ -57,7 +57,7 @@ pub(crate) struct Evidence {
     pub was_discarded: bool,
     /// Whether applying the result to the base would change nothing.
     pub has_all_content: bool,
-    /// Whether nothing of the result is left in the base, despite a trace or a rebase.
+    /// Whether nothing of the result is left in the base, despite a trace or a rebase. An edited result has neither all nor none.
     pub has_no_content: bool,
     /// Whether the base has got lines that only this result had.
     pub has_some_lines: bool,
@@ -106,20 +106,21 @@ fn is_taken(evidence: &Evidence) -> bool {
     }
     let is_offered = evidence.offer == Offer::ThisVersion;
 
-    // Every branch has the content of an empty change, so only its commit or its trailer counts.
+    // Every branch has the content of an empty change, so only its commit or its trailer counts. While it is on offer, the
+    // merged branch has a commit of it that the base lacks.
     if evidence.is_empty {
         let is_named = matches!(evidence.trace, Some(Trace::Commits | Trace::Trailer));
         return is_named && !is_offered && !evidence.was_discarded;
     }
 
-    // The user may edit a result after taking it. It stays taken while any of it is left.
+    // The user may edit a result in later commits. It stays taken while any of it is left.
     //
     //     main     A───W'───edit            taken
     //     main     A───W'───revert of W'    not taken
     //     merged   A───W
     if is_offered {
         let has_arrived = has_current_trace(evidence) || evidence.was_rebased;
-        return evidence.has_all_content || has_arrived && !evidence.has_no_content;
+        return evidence.has_all_content || (has_arrived && !evidence.has_no_content);
     }
 
     // After a discard the history misleads, so only the content counts.
@@ -131,6 +132,7 @@ fn is_taken(evidence: &Evidence) -> bool {
         return evidence.has_all_content;
     }
 
+    // It is not on offer, so no later merge can have outdated its trace.
     evidence.trace.is_some() && !evidence.has_no_content
 }
 

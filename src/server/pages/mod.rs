@@ -44,7 +44,7 @@ use super::answers::{Task, Time};
 use super::problem::Problem;
 use super::{ROOT, Web, allowed};
 use crate::view::harmless::harmless;
-use crate::view::tasks::{AFTER_INTERRUPTION, number, with_retried};
+use crate::view::tasks::{AFTER_INTERRUPTION, number};
 use crate::view::times;
 
 const STYLE: &str =
@@ -352,7 +352,7 @@ fn state_of(task: &Task) -> String {
 fn shown_status(task: &Task) -> &str {
     if task.interrupted {
         "attention"
-    } else if task.shows_state || task.needs_attention {
+    } else if task.is_over() && (task.shows_state || task.needs_attention) {
         look_of(&task.work)
     } else {
         &task.status
@@ -439,7 +439,7 @@ fn row(
     // The reason of a failure says more than its last line.
     let last = task.note.as_deref().filter(|_| !task.is_running()).or(last);
     let last = if task.interrupted { Some(AFTER_INTERRUPTION) } else { last };
-    let last = with_retried(task.retried, last.map(str::to_owned));
+    let last = last.map(str::to_owned);
     let cost = task.total_cost.and_then(|cost| cost.in_words());
     let last = change.into_iter().chain(cost).chain(last).collect::<Vec<_>>().join(" · ");
     let changed_at = task.ended_at.or(task.changed_at);

@@ -142,7 +142,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
             @let batched = if group.state == WorkState::Done { batched(|counts| counts.done) } else { 0 };
             (results(group.title, &group.tasks, group.omitted, batched, "/tasks?status=completed"))
         }
-        (results("Cancelled", &Vec::from_iter(&report.cancelled), report.omitted_cancelled(), batched(|counts| counts.cancelled), "/tasks?status=cancelled"))
+        (results("Cancelled", &report.cancelled_work(), report.omitted_cancelled(), batched(|counts| counts.cancelled), "/tasks?status=cancelled"))
         @if unfinished > 0 || !report.unfinished_results().is_empty() {
             section {
                 h2 { "Not finished " span { (unfinished) (in_batches(unfinished_batched)) } }

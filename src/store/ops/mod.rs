@@ -95,7 +95,7 @@ pub(crate) use batches::{
     Member, PlacedBatch, SubmitBatch, batch_beginning_with, batch_members, batch_names,
     batch_notification, batches_named, count_stored_members, due_batches, find_batch_row,
     member_ids, members_among, members_needing_attention, open_failures, read_batch,
-    recent_batches, similar_batches,
+    recent_batches, similar_batches, wants_notification,
 };
 pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};

@@ -6,7 +6,7 @@ use super::worktrees::worktrees_of;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::notification::{EndedTask, LATER, TaskFacts, dedup_key, kind_for, task_ended};
 use crate::domain::settings::TaskSettings;
-use crate::domain::work::facts::{Facts, Location, Role, Unfinished};
+use crate::domain::work::facts::{Facts, Location, MergeOutcome, Role, TurnOutcome, Unfinished};
 use crate::domain::worktree::{TARGET, Worktree};
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on};
@@ -156,6 +156,11 @@ fn facts_at_end(task: &Run, settings: &TaskSettings, tree: Option<&Worktree>) ->
     facts.is_empty = tree.is_some_and(|tree| tree.stat.files == 0);
     if settings.options().merge && facts.turn.is_good() && facts.location == Location::OwnBranch {
         facts.unfinished = Some(Unfinished { role: Role::Merge, is_running: false });
+    }
+    let is_in_merge_queue = task.is_merge() || settings.options().repair.is_some();
+    if is_in_merge_queue && matches!(facts.turn, TurnOutcome::Failed | TurnOutcome::CheckFailed) {
+        facts.location = Location::OwnBranch;
+        facts.merge = MergeOutcome::Stopped;
     }
     facts
 }

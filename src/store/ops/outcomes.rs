@@ -2,6 +2,7 @@
 
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
+use super::merges::add_row;
 use super::new_notification::add_cost;
 use super::outages::outage_of;
 use super::steps::{failed_step, forget_steps};
@@ -9,7 +10,6 @@ use super::tasks::{
     AttemptEnd, NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel,
     retry_pause, stored_settings, try_again_at,
 };
-use super::warned::note_warning;
 use super::{Operation, fraction};
 use crate::domain::agent_options::DEFAULT_BACKOFF;
 use crate::domain::cause::cause;
@@ -519,5 +519,13 @@ impl Loss {
         };
         let summary = format!("{what} {times} time(s); bound ({max}) reached");
         Reason::new(ReasonCode::LEASE_ATTEMPTS_EXHAUSTED, summary)
+    }
+}
+
+/// Gives a task with a warning its row in `leasehold_results`, by which `warned.rs` finds it among millions of plain successes.
+fn note_warning(conn: &mut AnyConn, task_id: &str, ending: &Ending) -> QueryResult<()> {
+    match ending.reason.grounds().warnings() {
+        Some(_) => add_row(conn, task_id),
+        None => Ok(()),
     }
 }

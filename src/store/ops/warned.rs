@@ -5,8 +5,6 @@
 
 use std::collections::HashSet;
 
-use super::merges::add_row;
-use crate::domain::ending::Ending;
 use crate::domain::erased::Sort;
 use crate::store::engine::{AnyConn, Query, query};
 use crate::store::fragments::{Condition, NOT_DISCARDED};
@@ -24,14 +22,6 @@ pub(super) const IS_WARNED: &str = r#"status = 'completed' AND CASE
 const HAS_PREFIX: Condition = Condition(
     "status = 'completed' AND substr(status_reason_summary, 1, 17) = 'exit code 0, but '",
 );
-
-/// Gives a task with a warning its row in `leasehold_results`, by which it is found among millions of plain successes.
-pub(super) fn note_warning(conn: &mut AnyConn, task_id: &str, ending: &Ending) -> QueryResult<()> {
-    match ending.reason.grounds().warnings() {
-        Some(_) => add_row(conn, task_id),
-        None => Ok(()),
-    }
-}
 
 /// Lists the ids of completed tasks that need attention and ended after `since`, the newest first.
 pub fn needing_attention(since: f64, limit: u32) -> impl Query<Output = Vec<String>> {

@@ -38,6 +38,14 @@ impl Repository {
         Ok(uptake.unwrap_or(Uptake::Untouched))
     }
 
+    /// Whether the user had taken the work before its base branch was deleted or renamed.
+    pub(super) fn is_in_gone_base(&self, target: &Target, work: &Work) -> Result<bool> {
+        match &target.gone_base {
+            Some(gone) => Ok(self.uptake_of_held(gone, work)? == Uptake::Taken),
+            None => Ok(false),
+        }
+    }
+
     pub(super) fn uptake_after(
         &self,
         target: &Target,

@@ -37,6 +37,8 @@ pub(crate) struct Target {
     pub(super) entries: Vec<Entry>,
     /// The trailers that a rebase or an amend of the merged branch has removed.
     pub(super) lost_trailers: String,
+    /// If the base branch is gone, the same for its last commit.
+    pub(super) gone_base: Option<Box<Target>>,
 }
 
 #[derive(Debug, Clone)]
@@ -135,10 +137,28 @@ impl Repository {
 
     /// Reads what the merged branch of a base holds. Uses `HEAD` if the base is not a branch.
     pub(crate) fn target(&self, base_branch: &str) -> Result<Target> {
-        let base = match self.branches.get(base_branch) {
-            Some(branch) => branch.tip.clone(),
-            None => CommitId::new(self.git.text(["rev-parse", "--verify", "HEAD"])?),
-        };
+        if let Some(branch) = self.branches.get(base_branch) {
+            return self.target_at(base_branch, branch.tip.clone());
+        }
+        let head = CommitId::new(self.git.text(["rev-parse", "--verify", "HEAD"])?);
+        let mut target = self.target_at(base_branch, head)?;
+        if let Some(last) = self.last_checked_out(base_branch)? {
+            target.gone_base = Some(Box::new(self.target_at(base_branch, last)?));
+        }
+        Ok(target)
+    }
+
+    /// The commit at which the checkout has last left a branch. Its own reflog is deleted with it, but that of `HEAD` stays.
+    fn last_checked_out(&self, branch: &str) -> Result<Option<CommitId>> {
+        let moves =
+            self.ask(&["log", "--walk-reflogs", "-1000", "--format=%H %gs", "HEAD", "--"])?;
+        let leaving = format!("checkout: moving from {branch} to ");
+        let mut entries = moves.lines().filter_map(|line| line.split_once(' '));
+        let before = entries.find(|(_, what)| what.starts_with(&leaving)).and(entries.next());
+        Ok(before.map(|(commit, _)| CommitId::new(commit)))
+    }
+
+    fn target_at(&self, base_branch: &str, base: CommitId) -> Result<Target> {
         let empty = Target {
             base_branch: base_branch.into(),
             base: base.clone(),
@@ -146,6 +166,7 @@ impl Repository {
             lost_base: None,
             entries: Vec::new(),
             lost_trailers: String::new(),
+            gone_base: None,
         };
         let Some(tip) = self.branches.get(&merged_branch(base_branch)).map(|it| &it.tip) else {
             return Ok(empty);

@@ -58,6 +58,11 @@ impl Repository {
         };
 
         facts.location = location(uptake, offer, facts.has_branch);
+        if !matches!(facts.location, Location::BaseBranch | Location::Deleted)
+            && self.is_in_gone_base(target, &work)?
+        {
+            facts.location = Location::GoneBase;
+        }
         if facts.location.is_open() {
             facts.conflict = self.conflict(target, &work)?;
             facts.has_lost_start = self.can_merge

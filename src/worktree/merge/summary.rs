@@ -53,6 +53,7 @@ impl Repository {
         for work in target.works() {
             match self.uptake_of_held(target, work)? {
                 Uptake::Taken => continue,
+                _ if self.is_in_gone_base(target, work)? => continue,
                 Uptake::PartlyTaken => has_part = true,
                 _ => last_whole = Some(work.name.clone()),
             }

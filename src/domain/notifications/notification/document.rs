@@ -17,7 +17,8 @@ use crate::domain::text::secret::{self, masked};
 use crate::domain::text::words::{plural, short_id};
 use crate::domain::work::facts::Facts;
 use crate::domain::work::released::notification_needs_attention;
-use crate::domain::work::state::{Decision, WorkReason, decide};
+use crate::domain::work::state::{Decision, WorkReason, WorkState, decide};
+use crate::domain::work::tally::WorkTally;
 
 const BATCH_ENDED: &str = "leasehold.batch_ended";
 const DRAINED: &str = "leasehold.queue_drained";
@@ -161,7 +162,7 @@ fn reason(task: &EndedTask<'_>, summary: &str) -> Option<String> {
 }
 
 /// The document about a batch whose last task has ended. `failures` are the names of its first failed tasks,
-/// `open_failures` those of the first that are neither discarded nor merged, and `works` the latest work of its agents.
+/// `open_failures` those of the first that need their user, and `works` the latest work of its agents.
 pub(crate) fn batch_ended(
     event: &str,
     at: f64,
@@ -176,27 +177,25 @@ pub(crate) fn batch_ended(
         name: &'a str,
         status: &'a str,
         counts: BatchCounts,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        work: Option<&'a WorkTally>,
         halted: bool,
         failures: &'a [String],
         needs_attention: bool,
     }
     let counts = batch.counts;
     let status = batch.status();
-    let end = match status {
-        _ if batch.is_halted => "halted",
-        Status::Failed if counts.open_failures() == 0 => "ended",
-        Status::Failed if counts.open_questions() == counts.open_failures() => "needs you",
-        Status::Failed => "ended with failures",
-        Status::Completed => "completed",
-        _ => "ended",
-    };
-    let title = format!("Batch {} {end}", batch.name);
+    let title = format!("Batch {} {}", batch.name, end_of(batch));
     let length = length_in_words(at - batch.created_at);
-    let mut text = format!("{title} after {length}: {}.", counts.outcomes());
+    let mut text = format!("{title} after {length}: {}.", batch.outcomes());
     if !open_failures.is_empty() {
-        let more = counts.open_failures().saturating_sub(open_failures.len());
+        let (what, count) = match &batch.work {
+            Some(work) => ("See", work.count(WorkState::NeedsYou)),
+            None if counts.open_questions() > 0 => ("See", counts.open_failures()),
+            None => ("Failed:", counts.open_failures()),
+        };
+        let more = count.saturating_sub(open_failures.len());
         let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        let what = if counts.open_questions() > 0 { "See" } else { "Failed:" };
         text += &format!(" {what} {}{more}.", open_failures.join(", "));
     }
     for TaskFacts { name, title, total_usd, .. } in works {
@@ -209,11 +208,32 @@ pub(crate) fn batch_ended(
         name: &batch.name,
         status: status.as_str(),
         counts,
+        work: batch.work.as_ref(),
         halted: batch.is_halted,
         failures,
         needs_attention: counts.open_failures() > 0,
     };
     document(BATCH_ENDED, event, at, &title, &text, &data)
+}
+
+/// How a batch has ended, after its name.
+fn end_of(batch: &Batch) -> String {
+    let counts = batch.counts;
+    let end = match (&batch.work, batch.status()) {
+        _ if batch.is_halted => "halted",
+        (Some(work), _) if work.count(WorkState::NeedsYou) > 0 => "needs you",
+        // Its own tasks have ended, so only merges and replies are left.
+        (Some(work), _) if matches!(work.state(), WorkState::Waiting | WorkState::Running) => {
+            "is not merged yet"
+        }
+        (Some(work), _) => return work.state().as_predicate(),
+        (None, Status::Failed) if counts.open_failures() == 0 => "ended",
+        (None, Status::Failed) if counts.open_questions() == counts.open_failures() => "needs you",
+        (None, Status::Failed) => "ended with failures",
+        (None, Status::Completed) => "completed",
+        (None, _) => "ended",
+    };
+    end.into()
 }
 
 /// The document about a limit that stays closed until somebody opens it.

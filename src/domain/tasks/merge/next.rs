@@ -43,7 +43,7 @@ pub(crate) fn next_step(request: &MergeRequest, ended: Ended<'_>) -> Next {
             } else {
                 format!("fails together with {}", request.merged_branch())
             };
-            let failure = FailedMerge { is_fault_of_work, has_free_agent: true, repairs };
+            let failure = FailedMerge { is_fault_of_work, has_idle_agent: true, repairs };
             repair_or_stop(request, obstacle, failure)
         }
         Ended::Merge { verdict, has_agent } => match verdict {
@@ -53,7 +53,7 @@ pub(crate) fn next_step(request: &MergeRequest, ended: Ended<'_>) -> Next {
             Verdict::Refused(why) => Next::Stop(why.clone()),
             Verdict::Conflict(why) | Verdict::CheckFailed(why) => {
                 let failure =
-                    FailedMerge { is_fault_of_work: true, has_free_agent: has_agent, repairs };
+                    FailedMerge { is_fault_of_work: true, has_idle_agent: has_agent, repairs };
                 repair_or_stop(request, why.clone(), failure)
             }
         },

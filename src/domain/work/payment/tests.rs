@@ -40,12 +40,12 @@ fn a_failed_check_buys_another_attempt_only_if_the_agent_can_mend_it() {
 
 #[test]
 fn only_a_fault_of_the_work_is_repaired_and_at_most_twice() {
-    let conflict = FailedMerge { is_fault_of_work: true, has_free_agent: true, repairs: 0 };
+    let conflict = FailedMerge { is_fault_of_work: true, has_idle_agent: true, repairs: 0 };
     for (merge, expected) in [
         (conflict, Repair),
         (FailedMerge { repairs: 1, ..conflict }, Repair),
         (FailedMerge { repairs: 2, ..conflict }, Refused(RepairsUsedUp)),
-        (FailedMerge { has_free_agent: false, ..conflict }, Refused(NoFreeAgent)),
+        (FailedMerge { has_idle_agent: false, ..conflict }, Refused(NoIdleAgent)),
         (FailedMerge { is_fault_of_work: false, ..conflict }, Refused(NotItsFault)),
     ] {
         assert_eq!(decide(Setback::Merge(merge)), expected, "{merge:?}");

@@ -20,6 +20,7 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::domain::words::plural;
+use crate::domain::work::tally::WorkTally;
 use crate::store::engine::{AnyConn, Evidence, Query, on, query};
 use crate::store::fragments::Condition;
 use crate::store::ops::Operation;
@@ -151,6 +152,16 @@ pub(crate) struct EndBatch {
     /// When, in Unix seconds.
     pub at: f64,
     pub notification_id: String,
+    /// For the notification of a batch of agents or worktrees: the states of its work, and the first names that need their user.
+    pub work: Option<(WorkTally, Vec<String>)>,
+}
+
+/// Whether the end of this batch sends a notification.
+pub(crate) fn wants_notification(id: String) -> impl Query<Output = bool> {
+    query("find whether a batch notifies", move |conn| {
+        diesel::select(exists(batches::table.find(&id).filter(batches::notify.is_not_null())))
+            .get_result(conn)
+    })
 }
 
 impl Operation for EndBatch {
@@ -187,8 +198,16 @@ impl Operation for EndBatch {
         let failed = batch_members(self.id.clone(), FAILED.into(), 0, NAMED_FAILURES).run(conn)?;
         let failed: Vec<_> =
             failed.iter().map(|task| task_name(&batch.name, task.number)).collect();
-        let open = open_failures(self.id.clone(), NAMED_FAILURES).run(conn)?;
-        let open: Vec<_> = open.iter().map(|task| task_name(&batch.name, task.number)).collect();
+        let open = match &self.work {
+            Some((tally, names)) => {
+                batch.work = Some(tally.clone());
+                names.iter().take(NAMED_FAILURES as usize).cloned().collect()
+            }
+            None => {
+                let open = open_failures(self.id.clone(), NAMED_FAILURES).run(conn)?;
+                Vec::from_iter(open.iter().map(|task| task_name(&batch.name, task.number)))
+            }
+        };
         let notification = NewNotification {
             id: &self.notification_id,
             kind: MESSAGE,

@@ -14,7 +14,9 @@ mod storing;
 pub(crate) use appending::AppendBatch;
 pub(super) use cancels::{awaiting_cancel, begin_cancel, cancel_reason};
 pub(super) use conditions::{DUE, halted_limits};
-pub(crate) use ending::{EndBatch, ForgetBatches, HaltBatch, batch_notification, due_batches};
+pub(crate) use ending::{
+    EndBatch, ForgetBatches, HaltBatch, batch_notification, due_batches, wants_notification,
+};
 pub(super) use ending::{
     end_of_batch, forget_all_emptied, forget_emptied, locked as locked_batch, reopen, replace_tasks,
 };
