@@ -2,12 +2,14 @@
 
 pub use crate::client::batches::{
     Comparison, Configuration, Configurations, Statistic, changed_rows, open_failures,
+    preview_new_list,
 };
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::pacer::Pacer;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::resources::size_warnings;
+pub use crate::client::retry::base::take_in_base;
 pub use crate::client::review::{
     MergedCommit, MergedResult, MergedReview, Reviewed, drafts, last_turn, mark_reviewed,
     merged_branches, merged_review, range_of, reviewed, save_draft,
@@ -31,15 +33,16 @@ pub use crate::report::work::{joint_advice, mark_of};
 pub use crate::store::meter::{Meter, Reading, Stage};
 pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
 pub use crate::worktree::{
-    CASE_MARK, DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PatchOptions, Proposal, REBASED,
-    checks_directory, clash_by_case, displaced_branch, git_command, has_uncommitted,
-    included_files, lacks_packages,
+    CASE_MARK, DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PUBLISHED, PatchOptions, Proposal,
+    REBASED, USERS_REFERENCES, checks_directory, clash_by_case, displaced_branch, git_command,
+    has_uncommitted, included_files, lacks_packages,
 };
 
 /// How a wait has ended.
 pub mod waits {
     pub use crate::client::wait_outcome::{
-        Obstacle, deciding_step, first_failure, first_failure_of_batch, outcome_of, unmerged,
+        Obstacle, deciding_step, first_failure, first_failure_of_batch, outcome_of, take_stuck,
+        unmerged,
     };
     pub use crate::domain::work::released::WaitOutcome;
 }

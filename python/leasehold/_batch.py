@@ -28,9 +28,11 @@ class _Changes(TypedDict, total=False):
     """``affected`` is the number of tasks that a call such as ``cancel`` or ``edit`` has applied to.
 
     ``work`` counts the pieces of work of a batch of agents or worktrees by their states.
+    ``stuck_behind`` is the id of the task that needs you before the rest can start.
     """
 
     affected: int
+    stuck_behind: str
     work: dict[str, int]
     warnings: list[str]
 

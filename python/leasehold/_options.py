@@ -48,18 +48,22 @@ Several: TypeAlias = Sequence[_Item] | Iterator[_Item] | AbstractSet[_Item] | Va
 Reference: TypeAlias = str | Mapping[str, object]
 
 
-class ReplyFields(TypedDict, total=False):
+class _Replaceable(TypedDict, total=False):
     check: Command | None
     setup: Command | None
     network: bool | Iterable[str] | None
     merge: bool | None
 
 
+class ReplyFields(_Replaceable, total=False):
+    update_base: bool | None
+
+
 # `as` is a keyword.
 _AddressSpace = TypedDict("_AddressSpace", {"as": int | str | None}, total=False)
 
 
-class _Changeable(ReplyFields, _AddressSpace, total=False):
+class _Changeable(_Replaceable, _AddressSpace, total=False):
     name: str | None
     cwd: str | os.PathLike[str] | None
     env: Mapping[str, Argument] | None
@@ -75,6 +79,7 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     on_host: str | None
     no_prepare: bool | None
     squash: bool | None
+    stack: bool | None
     isolate: bool | str | None
     parallel_checks: int | None
     timeout: Duration | None
@@ -87,6 +92,7 @@ class _Changeable(ReplyFields, _AddressSpace, total=False):
     output_file: str | os.PathLike[str] | None
     trust_values: bool | None
     max_failures: int | None
+    stop_unchanged: bool | None
     backoff: Duration | None
     backoff_cap: Duration | None
     retry_on: Iterable[int | str] | None

@@ -112,6 +112,7 @@ class _Details(TypedDict, total=False):
     """``get`` and ``wait`` add the settings and the result of a coding agent. A new task may have warnings."""
 
     needs_attention: bool
+    stuck_behind: str
     agent_outcome: str | None
     title: str | None
     total_cost: dict[str, Any] | None
@@ -284,6 +285,7 @@ class Queue:
         stagger: Duration | None = None,
         append: bool = False,
         append_by: str | None = None,
+        in_order: bool | None = None,
         **task: Unpack[TaskFields],
     ) -> Batch:
         """Queues one task for each set of parameters, all or none.
@@ -293,10 +295,10 @@ class Queue:
         value and ``{index}`` by the number of the task. A bool becomes ``true`` or ``false``, and None is empty.
 
         ``append`` adds only the rows that the batch with this ``name`` lacks, and ``affected`` counts them. With ``append_by``,
-        a row is known by that column alone.
+        a row is known by that column alone. ``in_order`` starts each task when the one before is merged.
         """
         of_batch = {"max_parallel": max_parallel, "halt_after": halt_after, "stagger": stagger}
-        body = _body({**task, "command": command, **of_batch})
+        body = _body({**task, "command": command, "in_order": in_order, **of_batch})
         body["each"] = parameters(each)
         if append or append_by is not None:
             return cast(Batch, self._ask("POST", "/batches", {**body, "append": True, "append_by": append_by}))
@@ -377,7 +379,8 @@ class Queue:
     ) -> Task:
         """Queues a follow-up in the session of an agent's task, and returns the new task.
 
-        ``options`` can replace its ``check``, ``setup``, ``network`` and ``merge``.
+        ``options`` can replace its ``check``, ``setup``, ``network`` and ``merge``. ``update_base`` first merges the new
+        commits of the base branch.
         """
         body = encode({"text": text, "env": dict(env or {}), **options})
         return cast(Task, self._ask("POST", f"{_path(task)}/reply", body, _new_key(key)))
@@ -477,6 +480,7 @@ class Queue:
 
         Raises TimeoutError if the whole wait takes longer than ``timeout``, such as ``90`` or ``"1h30m"``.
         The wait includes a task's merge. If that does not complete, ``status`` is that of the merge.
+        Stacked work that follows a task which needs you is returned unfinished, with that task's id in ``stuck_behind``.
         """
         deadline, several = _Deadline(timeout), task_ids(task)
         if several is None:
@@ -777,6 +781,8 @@ class _Deadline:
 
     def has_ended(self, task: Task) -> bool:
         """Raises TimeoutError for an unfinished task after the deadline."""
+        if task.get("stuck_behind"):
+            return True
         if task["status"] not in ENDED and time.monotonic() >= self._end:
             name = task["name"] or task["short_id"]
             raise TimeoutError(f"{name} is still {task['status']} after {self._timeout:g} s")

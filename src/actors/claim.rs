@@ -5,6 +5,7 @@ mod fair;
 mod lending;
 mod obstacles;
 mod plan;
+mod stacking;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, HashSet};
@@ -116,6 +117,7 @@ struct Pass {
     /// The workflows that this worker cannot start. Only their arguments say so, and those are read once.
     elsewhere: Rc<RefCell<HashSet<Unfit>>>,
     skips: Rc<RefCell<obstacles::Skips>>,
+    merge_waits: Rc<stacking::MergeWaits>,
     /// Wakes the worker when a staggered batch may start its next task.
     stagger_timer: Rc<Cell<Option<JoinHandle<()>>>>,
 }
@@ -142,6 +144,7 @@ impl ClaimActor {
             offer: Rc::new(state.services.current_offer()),
             elsewhere: Rc::default(),
             skips: Rc::default(),
+            merge_waits: Rc::default(),
             stagger_timer: Rc::default(),
             state,
         };

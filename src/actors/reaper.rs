@@ -1,6 +1,7 @@
 //! Requeues tasks whose leases have expired, and wakes tasks whose start time has come.
 
 mod schedules;
+mod stacks;
 
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -9,6 +10,7 @@ use std::time::Duration;
 
 use actix::{Actor, AsyncContext, Context, Handler, Message, ResponseFuture, WrapFuture};
 use futures_util::future::join_all;
+use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tracing::{Instrument, Span, debug, info};
 
@@ -54,11 +56,18 @@ struct Pass {
     /// Wakes the worker when the next task is due, or another lease may have expired.
     timer: Rc<Cell<Option<JoinHandle<()>>>>,
     ownerless: Rc<Ownerless>,
+    /// Asks for a round of [`stacks::tend_on_request`].
+    stack_request: Rc<Notify>,
 }
 
 impl ReaperActor {
     pub fn new(state: Rc<State>, watch: DeathWatch) -> Self {
-        let pass = Pass { state, timer: Rc::default(), ownerless: Rc::default() };
+        let pass = Pass {
+            state,
+            timer: Rc::default(),
+            ownerless: Rc::default(),
+            stack_request: Rc::default(),
+        };
         ReaperActor { pass, span: tracing::info_span!("reaper"), _watch: watch }
     }
 }
@@ -67,6 +76,9 @@ impl Actor for ReaperActor {
     type Context = Context<Self>;
 
     fn started(&mut self, ctx: &mut Self::Context) {
+        let request = Rc::clone(&self.pass.stack_request);
+        let tended = stacks::tend_on_request(Rc::clone(&self.pass.state), request);
+        ctx.spawn(tended.instrument(self.span.clone()).into_actor(self));
         if !self.pass.state.services.slots.is_empty() {
             let watched = orphans::watch(Rc::clone(&self.pass.state));
             ctx.spawn(watched.instrument(self.span.clone()).into_actor(self));
@@ -128,6 +140,12 @@ impl Pass {
         if quiet.is_some() {
             state.clock_seen(look);
             state.jumps.borrow_mut().waits(&[], services.clock.steady());
+        }
+        if seen.has_stacks && services.config.own_ticks {
+            self.stack_request.notify_one();
+        } else if seen.has_stacks {
+            // Without a timer of ticks, no later one would claim what this releases.
+            stacks::tend(state).await;
         }
         Ok(quiet)
     }

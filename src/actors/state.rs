@@ -260,6 +260,13 @@ impl State {
         running.map(|(it, _)| &it.task_id).chain(self.claiming.borrow().iter()).cloned().collect()
     }
 
+    /// The ids of the tasks whose process has ended, and whose outcome is being stored.
+    pub fn ending_tasks(&self) -> Vec<String> {
+        let running = self.running.borrow();
+        let ending = running.iter().filter(|(_, task)| task.is_over.get());
+        ending.map(|(attempt, _)| attempt.task_id.clone()).collect()
+    }
+
     pub fn add_running(&self, attempt: Attempt, running: Running) {
         if let Some(max_grace) = self.stop_grace.get() {
             running.stop.do_send(StopTask::Shutdown { max_grace });

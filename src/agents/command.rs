@@ -1,5 +1,7 @@
 //! Adds a task's options, and the session to resume, to the command of its kind.
 
+use std::collections::BTreeSet;
+
 use super::{Agent, Surroundings, Unchecked, owned};
 use crate::domain::agent_options::AgentOptions;
 use crate::domain::harmless::cut;
@@ -7,6 +9,7 @@ use crate::domain::isolation::Isolation;
 use crate::domain::network::Network;
 use crate::domain::secret::masked;
 use crate::domain::settings::TaskSettings;
+use crate::domain::worktree::News;
 
 /// A longer prompt goes to standard input. Linux limits an argument to 128 KiB.
 pub const MAX_PROMPT_ARGUMENT: usize = 130_000;
@@ -38,6 +41,8 @@ pub struct Briefing {
     pub(crate) is_prepared: bool,
     /// Whether this is a reply to a failed check, which another check or setup alone may repair.
     pub(crate) follows_failed_check: bool,
+    /// What its worktree has taken in since the agent last saw it.
+    pub(crate) news: Option<News>,
     /// Present if only the check has to run.
     pub(crate) unchecked: Option<Unchecked>,
     pub(crate) surroundings: Surroundings,
@@ -70,9 +75,13 @@ impl Briefing {
 
     /// The prompt is always repeated: an agent that was killed early has a session, but has not saved the prompt in it.
     pub(crate) fn prompt(&self, prompt: &str, resumes: bool) -> String {
+        let prompt = match self.news.as_ref().filter(|_| resumes) {
+            Some(news) => format!("{prompt}\n\n---\n{}", news_in_words(news)),
+            None => prompt.to_owned(),
+        };
         let is_useful = resumes || self.check_output.is_some();
         let Some(reason) = self.retry_reason.as_ref().filter(|_| is_useful) else {
-            return prompt.to_owned();
+            return prompt;
         };
         let output = self.check_output.as_ref().filter(|output| !output.is_empty());
         let output =
@@ -83,6 +92,30 @@ impl Briefing {
             output.unwrap_or_default()
         )
     }
+}
+
+fn news_in_words(News { since, changed, conflicts }: &News) -> String {
+    const MAX_FILES: usize = 50;
+    let list = |files: &BTreeSet<String>| {
+        let mut lines = Vec::from_iter(files.iter().take(MAX_FILES).map(|it| format!("- {it:?}")));
+        lines.extend(
+            (files.len() > MAX_FILES).then(|| format!("- {} more", files.len() - MAX_FILES)),
+        );
+        lines.join("\n")
+    };
+    let changes = format!(
+        "Since you last worked here, your worktree has taken in newer code. `git diff {since:.12}` shows it. These files have changed:\n{}",
+        list(changed)
+    );
+    if conflicts.is_empty() {
+        return changes;
+    }
+    format!(
+        "{changes}\n\nIt conflicts with your work in these files, in which the first side is yours:\n{}\n\
+         Resolve that too, so that both sides work, and remove all conflict markers. Do not abort the merge, rebase or commit: \
+         the result is committed for you.",
+        list(conflicts)
+    )
 }
 
 impl Agent {

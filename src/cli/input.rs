@@ -11,6 +11,7 @@ pub(crate) mod position;
 pub(crate) mod rows;
 pub(crate) mod source;
 mod table;
+pub(crate) mod todo;
 
 use std::fmt::Display;
 use std::fs::File;

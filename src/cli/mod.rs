@@ -82,6 +82,7 @@ macro_rules! verbs {
 verbs! {
     Add(Box<add::Add>),
     Init(commands::init::Init),
+    Todo(Box<commands::todo::Todo>),
     Agent(Box<agent::Agent>),
     Reply(Box<agent::Reply>),
     Report(report::Report),
@@ -324,6 +325,7 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
     cli.overview.refuse_before_verb()?;
     match verb {
         Verb::Add(verb) => return boxed(|| verb.run(store)).await,
+        Verb::Todo(verb) => return boxed(|| verb.run(store, configured)).await,
         Verb::Agent(verb) => return boxed(|| verb.run(store)).await,
         Verb::Reply(verb) => return boxed(|| verb.run(store)).await,
         Verb::Merge(verb) => return boxed(|| verb.run(store)).await,

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::{BatchTask, Queue, ReportCost, TaskUsage};
 use crate::config::host_name;
-use crate::domain::capability::PAUSED;
+use crate::domain::capability::{BEHIND, PAUSED};
 use crate::domain::changes;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::json::{Map, Value};
@@ -152,7 +152,11 @@ impl Queue {
             status: task.state(),
             summary: self.summaries([&task]).await?.remove(id).unwrap_or_default(),
             settings: settings.and_then(|settings| mask.settings(&settings)),
-            needs: required_tokens(needs).into_iter().flatten().filter(|it| it != PAUSED).collect(),
+            needs: required_tokens(needs)
+                .into_iter()
+                .flatten()
+                .filter(|it| it != PAUSED && it != BEHIND)
+                .collect(),
             results: self.results(vec![id.to_owned()]).await?.remove(id).unwrap_or_default(),
             batch: self.batch_places(vec![id.to_owned()]).await?.remove(id),
             gpus: if has_gpus { self.devices_of(id).await? } else { Vec::new() },

@@ -114,6 +114,7 @@ impl Queue {
             }
         }
         let mut pauses = self.pause_findings(tasks, around.now).await?;
+        let mut stacks = Box::pin(self.stack_findings(tasks)).await?;
         let mut reports = self.read(host_reports()).await?;
         reports.retain(|_, report| !report.obstacles.is_empty());
         let traits = match reports.is_empty() {
@@ -157,7 +158,8 @@ impl Queue {
                     it.short.words = "no answer from the model, parked until".into()
                 });
             }
-            pauses.remove(&task.id).into_iter().chain(lost).chain(found).chain(others).collect()
+            let first = [pauses.remove(&task.id), lost, stacks.remove(&task.id)];
+            first.into_iter().flatten().chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())
     }

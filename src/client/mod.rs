@@ -48,6 +48,7 @@ mod schedules;
 mod search;
 mod selection;
 mod sizes;
+mod stacks;
 pub(crate) mod studio;
 mod submit;
 mod submitters;
@@ -68,7 +69,10 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 
 pub use batch_overview::{BatchOverview, BatchState};
-pub use batches::{Appended, BatchResults, BatchTask, KnownRow, MAX_BATCH_BYTES, NewBatch};
+pub use batches::{
+    Appended, BatchResults, BatchTask, ItemChange, KnownRow, ListChanges, ListedItem,
+    MAX_BATCH_BYTES, NewBatch,
+};
 pub use cancel::CancelReport;
 pub use changes::{Changes, NoDiff};
 pub use conversation::Turn;
@@ -93,6 +97,7 @@ pub use schedules::NewSchedule;
 pub use search::Matches;
 pub use selection::Selection;
 pub use sizes::{SIZE_LIMITS, SizeLimit};
+pub use stacks::StuckTask;
 pub use submit::{MOST_TOGETHER, Submitter};
 pub use timeline::{Phase, Timeline, TimelineRow};
 pub use travel::{Import, TravelNotes};
@@ -101,6 +106,7 @@ pub use wait::{Stall, WaitEvent, WaitOptions, Waited};
 pub use workers::WorkerInfo;
 pub use worktrees::RemovedWorktrees;
 
+pub use crate::domain::batch::todo::{Checkbox, TodoItem, TodoList};
 pub use crate::domain::consistency::Fault;
 pub use crate::domain::dispatch::DispatchStatus;
 pub use crate::domain::merge::{ResultState, TaskResult};

@@ -331,6 +331,17 @@ impl NewTask {
         self
     }
 
+    /// Starts each turn from the newest code: the tip of the base branch, with its merged branch. The task gets a
+    /// [worktree](Self::worktree), and its result is merged as one commit.
+    #[must_use]
+    pub fn stack(self) -> NewTask {
+        let mut task = self.worktree();
+        let options =
+            TaskOptions { stack: true, merge: true, squash: true, ..task.settings.options() };
+        task.settings.set_options(&options);
+        task
+    }
+
     /// Makes the task wait for the one on whose branch it builds.
     pub(super) fn after_base(self) -> NewTask {
         match self.settings.base_task().map(str::to_owned) {

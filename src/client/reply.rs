@@ -158,7 +158,12 @@ pub(super) fn make_reply(task: &mut NewTask, to: &str, text: &str) {
     task.app.args.insert("prompt".into(), Value::String(text.into()));
     task.stdin = None;
     // Somebody else may be replying.
-    let options = TaskOptions { output_file: None, use_reserve: false, ..task.settings.options() };
+    let options = TaskOptions {
+        output_file: None,
+        use_reserve: false,
+        update_base: false,
+        ..task.settings.options()
+    };
     task.settings.set_options(&options);
     // The expected files belong to the first prompt. The check holds for any work.
     let kept = |old: Contract| Contract {

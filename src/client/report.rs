@@ -325,6 +325,14 @@ impl Queue {
         // Masking may shorten an answer, and must see the whole of a secret at the cut.
         let mut all = self.read(task_facts(ids.clone(), 2 * MAX_ANSWER_CHARS)).await?;
         let worktrees = self.located_worktrees(ids).await?;
+        let stuck = Box::pin(self.stuck_tasks()).await?;
+        let causes =
+            self.tasks_by_id(stuck.iter().map(|it| it.behind.id.clone()).collect()).await?;
+        let causes = self.work_ids(&Vec::from_iter(&causes)).await?;
+        let count_stuck = |id: &String| {
+            let Some(work_id) = work_ids.get(id) else { return 0 };
+            stuck.iter().filter(|it| causes.get(&it.behind.id) == Some(work_id)).count()
+        };
         for (list, task) in ended {
             let (mut facts, entry) =
                 (all.remove(&task.id).unwrap_or_default(), entries.get(&task.id));
@@ -358,6 +366,7 @@ impl Queue {
                 total_cost: labels.0.get(&id).and_then(|summary| summary.total_cost),
                 worktree: tree.as_ref().map(ReportedBranch::from),
                 result: entry.map(|entry| entry.result.clone()),
+                stuck_tasks: count_stuck(&id),
                 ..ReportedTask::of(&mask.task(task), facts, work)
             };
             let last_merge = entry.and_then(|entry| entry.stored.last_merge.as_ref());

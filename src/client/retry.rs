@@ -70,7 +70,8 @@ pub struct RetryOptions {
     pub trust_values: bool,
     /// Whether the selected tasks continue their work: they keep their task directory, and begin with their retry command.
     pub resume: bool,
-    /// Whether the worktrees of the selected tasks start from the current tip of their base, instead of its old commit.
+    /// Whether the worktrees of the selected tasks start from the current tip of their base, instead of its old commit. A reply, or a task
+    /// with a base task, merges that tip before it starts.
     pub update_base: bool,
     /// The state directory of this host. With it, the report knows which tasks have left a task directory.
     pub state_dir: Option<PathBuf>,

@@ -11,15 +11,16 @@ use crate::clock::Clock;
 use crate::config::Config;
 use crate::domain::allow::AllowList;
 use crate::domain::capability::{
-    AGENTS, BATCHES, DEFAULT_TARGET, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS, WORKTREES,
-    are_ours, host_token, is_derived, studio_token,
+    AGENTS, BATCHES, BEHIND, DEFAULT_TARGET, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS,
+    WORKTREES, are_ours, host_token, is_derived, studio_token,
 };
 use crate::domain::erased::Sort;
 use crate::domain::json::Value;
 use crate::domain::kinds::{ACTION_KINDS, without_alias};
+use crate::domain::merge::MergeRequest;
 use crate::domain::paths::absolute;
 use crate::domain::programs::Programs;
-use crate::domain::settings::SettingsRefusal;
+use crate::domain::settings::{SettingsRefusal, TaskSettings};
 use crate::domain::task::{COMMAND, SubmitRules, TaskSpec, WORKFLOW};
 use crate::domain::{gpus, limit, worktree};
 use crate::error::{Error, InvalidArgument};
@@ -83,6 +84,9 @@ impl Validator {
         let mut spec = self.authorize(&task)?;
         spec.required_capabilities.extend(is_held.then(|| PAUSED.to_owned()));
         let NewTask { settings, stdin, after, .. } = task;
+        if settings.options().stack && follows_order(&spec, &settings) {
+            spec.required_capabilities.push(BEHIND.into());
+        }
         Ok(Submit {
             spec,
             settings,
@@ -141,6 +145,14 @@ impl Validator {
 }
 
 /// Drops derived capabilities left over from a stored task, sorts the rest, and sets the execution target.
+/// Whether a stacked task waits for the work before it. Steps that follow by themselves do not, since their cause has waited.
+fn follows_order(spec: &TaskSpec, settings: &TaskSettings) -> bool {
+    match MergeRequest::of(&spec.action_kind, &spec.args) {
+        Some(merge) => merge.accepted.is_some() && merge.repairs == 0 && !merge.is_revert,
+        None => settings.options().repair.is_none(),
+    }
+}
+
 fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), SettingsRefusal> {
     settings.resolve_sizes()?;
     let mut limits = HashSet::new();
@@ -152,6 +164,14 @@ fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), Settings
     });
     // The limits come first, because the indexes store only the beginning of this list.
     app.required_capabilities.sort_on(|token| limit::of_token(token).is_none());
+    if settings.options().stack && settings.base_task().is_some() {
+        let rule = "stacked work starts from the merged branch; to wait for a task, use after_task";
+        return Err(SettingsRefusal {
+            setting: "stack",
+            given: "used with base_task".into(),
+            rule,
+        });
+    }
     if settings.worktree.is_some() {
         if ![DEFAULT_TARGET, worktree::TARGET].contains(&app.execution_target.as_str()) {
             let given = format!("used with the target {}", app.execution_target);

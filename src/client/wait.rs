@@ -9,7 +9,7 @@ use tokio::sync::watch;
 use super::pacer::Pacer;
 use super::reconnect::Reconnecting;
 use super::selection::Selection;
-use super::{Queue, sleep};
+use super::{Queue, StuckTask, sleep};
 use crate::domain::batch::Batch;
 use crate::domain::erased::Sort;
 use crate::domain::event::EventId;
@@ -30,6 +30,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const FALLBACK_INTERVAL: Duration = Duration::from_secs(5);
 /// Counting a large batch takes time, so the pause after a poll is this many times as long as the poll.
 const BATCH_PAUSE_FACTOR: u32 = 10;
+/// Finding the stuck tasks may run git.
+const STUCK_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const STALL_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Unfinished tasks take turns, so that the load on the store does not grow with their number.
 const READS_PER_POLL: usize = 4;
@@ -127,10 +129,14 @@ pub struct Waited {
     pub removed: Vec<String>,
     /// The [last merges](Queue::last_merges) of the tasks. Merges and repairs are not in `ended`, but may be in `unfinished`.
     pub merges: Vec<Run>,
+    /// The tasks that the wait has given up on, since they cannot start until you have dealt with earlier work.
+    pub stuck: Vec<StuckTask>,
 }
 
 impl Queue {
     /// Waits until the task has ended, after any retries, and returns it. All waits include the merges of their tasks.
+    ///
+    /// A [stuck](StuckTask) task is returned unfinished.
     ///
     /// # Errors
     /// As [`Queue::task`]. To survive outages of the store, use [`Queue::wait_with`].
@@ -148,7 +154,7 @@ impl Queue {
             self.wait_ids(vec![id.to_owned()], options, drop).await?;
         match ended.into_iter().chain(unfinished).find(|task| task.id == id) {
             Some(task) => Ok(task),
-            // It is a merge or a repair, or is missing.
+            // It is a merge or a repair, or is stuck or missing.
             None => self.task(id).await,
         }
     }
@@ -220,13 +226,15 @@ impl Queue {
         loop {
             let scanned_at = self.shared.clock.now();
             let tasks = waiter.read(|queue| async move { queue.active_since(since).await }).await?;
+            let count = waiter.known.len();
             waiter.add(tasks);
+            let is_stuck = !waiter.stuck.is_empty() && waiter.known.len() == count;
             since = since.max(scanned_at - SCAN_OVERLAP);
             if !waiter.pending.is_empty() {
                 // The timeout may have passed before the first poll.
                 waiter.report_stalls(None).await?;
             }
-            if waiter.pending.is_empty() || waiter.time_left().is_zero() {
+            if waiter.pending.is_empty() || is_stuck || waiter.time_left().is_zero() {
                 return waiter.finish().await;
             }
             waiter.drain().await?;
@@ -234,7 +242,7 @@ impl Queue {
     }
 
     /// Waits until all tasks of the batch with this id have ended, including retries that are submitted meanwhile. After a
-    /// timeout, the returned batch is unfinished.
+    /// timeout, and if the [rest is stuck](Queue::stuck_rest), the returned batch is unfinished.
     ///
     /// # Errors
     /// As [`Queue::wait_with`].
@@ -257,7 +265,11 @@ impl Queue {
             if !batch.has_ended() {
                 waiter.report_stalls(Some(id)).await?;
             }
-            if batch.has_ended() || is_last {
+            let read_stuck = |queue: Queue| {
+                let batch = &batch;
+                async move { queue.stuck_rest(batch).await }
+            };
+            if batch.has_ended() || is_last || !waiter.find_stuck(read_stuck).await?.is_empty() {
                 let members =
                     waiter.read(|queue| async move { queue.read(merged_members(id.into())).await });
                 let members = members.await?;
@@ -376,6 +388,9 @@ struct Waiter<R> {
     pending: VecDeque<(usize, Run, i32)>,
     ended: BTreeMap<usize, Run>,
     removed: BTreeMap<usize, String>,
+    /// The pending tasks, if the last poll has found all of them stuck.
+    stuck: Vec<StuckTask>,
+    next_stuck_check: Instant,
     stalls: Vec<Stall>,
     next_stall_check: Option<Instant>,
 }
@@ -400,6 +415,8 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
             pending: VecDeque::new(),
             ended: BTreeMap::new(),
             removed: BTreeMap::new(),
+            stuck: Vec::new(),
+            next_stuck_check: Instant::now(),
             stalls: Vec::new(),
             next_stall_check: None,
         }
@@ -467,11 +484,44 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
         }
     }
 
-    /// Polls until no task is pending, or until the deadline.
+    /// Returns what `read` finds, if it is time to look again.
+    async fn find_stuck<F: Future<Output = Result<Vec<StuckTask>, Error>>>(
+        &mut self,
+        read: impl Fn(Queue) -> F,
+    ) -> Result<Vec<StuckTask>, Error> {
+        if Instant::now() < self.next_stuck_check {
+            return Ok(Vec::new());
+        }
+        let first = Box::pin(self.read(&read)).await?;
+        self.next_stuck_check = Instant::now() + STUCK_CHECK_INTERVAL;
+        if first.is_empty() {
+            return Ok(first);
+        }
+        // Work that ends between two reads of its facts can seem to lack its merge.
+        let second = Box::pin(self.read(&read)).await?;
+        Ok(if first == second { first } else { Vec::new() })
+    }
+
+    /// Whether all pending tasks are stuck.
+    async fn is_stuck(&mut self) -> Result<bool, Error> {
+        if !self.pending.iter().all(|(_, task, _)| task.is_behind()) {
+            return Ok(false);
+        }
+        let mut stuck = self.find_stuck(|queue| async move { queue.stuck_tasks().await }).await?;
+        let pending: HashSet<&String> = self.pending.iter().map(|(_, task, _)| &task.id).collect();
+        stuck.retain(|one| pending.contains(&one.task.id));
+        if stuck.len() == pending.len() {
+            self.stuck = stuck;
+        }
+        Ok(!self.stuck.is_empty())
+    }
+
+    /// Polls until no task is pending or all are stuck, or until the deadline.
     async fn drain(&mut self) -> Result<(), Error> {
         let _lends_slot =
             WaitFile::create(self.pending.iter().map(|(_, task, _)| task.id.as_str()));
-        while !self.pending.is_empty() {
+        self.stuck.clear();
+        while !self.pending.is_empty() && !self.is_stuck().await? {
             self.report_stalls(None).await?;
             self.pause().await;
             // The result of a timeout must be current for every task.
@@ -534,24 +584,44 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
                 break;
             }
             self.drain().await?;
+            if !self.stuck.is_empty() {
+                break;
+            }
         }
         self.ended = ended;
         Ok(merges)
     }
 
+    /// Returns the stuck tasks, which are then no longer pending.
+    fn give_up(&mut self) -> Vec<StuckTask> {
+        let stuck = std::mem::take(&mut self.stuck);
+        let ids: HashSet<&String> = stuck.iter().map(|one| &one.task.id).collect();
+        self.pending.retain(|(_, task, _)| !ids.contains(&task.id));
+        stuck
+    }
+
     async fn finish(mut self) -> Result<Waited, Error> {
+        let mut stuck = self.give_up();
         let trees = self
             .ended
             .values()
             .filter(|it| it.execution_target.as_deref() == Some(worktree::TARGET));
         let ids: &Vec<String> = &trees.map(|task| task.id.clone()).collect();
-        let merges = self.merges(ids.clone()).await?;
+        let mut merges = self.merges(ids.clone()).await?;
+        if !self.stuck.is_empty() {
+            stuck.extend(self.give_up());
+            // The others have ended since they were read.
+            merges = self.read(|queue| async move { queue.last_merges(ids.clone()).await }).await?;
+        }
+        merges.retain(|merge| stuck.iter().all(|one| one.task.id != merge.id));
         if !ids.is_empty() {
             // A merge or a repair that was handed on has not failed for good.
             let steps = self
                 .read(|queue| async move { queue.read(merges_among(ids.clone())).await })
                 .await?;
-            self.ended.retain(|_, task| !steps.contains(&task.id));
+            // A prune may have removed the merge after it, which would have stood for it.
+            let is_last = |task: &Run| merges.is_empty() && task.state() == Some(Status::Completed);
+            self.ended.retain(|_, task| !steps.contains(&task.id) || is_last(task));
         }
         self.pending.make_contiguous().sort_on(|(rank, ..)| *rank);
         Ok(Waited {
@@ -559,6 +629,7 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
             unfinished: self.pending.into_iter().map(|(_, task, _)| task).collect(),
             removed: self.removed.into_values().collect(),
             merges,
+            stuck,
         })
     }
 }

@@ -1,6 +1,6 @@
 //! Which task decides the outcome of a wait. The command line, the HTTP API and MCP all ask here.
 
-use super::{Queue, Waited};
+use super::{Queue, StuckTask, Waited};
 use crate::domain::batch::Batch;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
@@ -40,7 +40,8 @@ impl Obstacle {
 impl Waited {
     /// Whether every task has completed, and so have their merges.
     pub fn is_success(&self) -> bool {
-        self.unfinished.is_empty() && self.removed.is_empty() && first_failure(self).is_none()
+        let has_all_ended = self.unfinished.is_empty() && self.stuck.is_empty();
+        has_all_ended && self.removed.is_empty() && first_failure(self).is_none()
     }
 }
 
@@ -55,12 +56,26 @@ pub fn first_failure(waited: &Waited) -> Option<Obstacle> {
     of_task.or_else(|| unmerged(&waited.merges).into_iter().next())
 }
 
+/// Removes the tasks that cannot start until the user has dealt with earlier work, and returns them.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn take_stuck(queue: &Queue, tasks: &mut Vec<Run>) -> Result<Vec<StuckTask>, Error> {
+    if !tasks.iter().any(Run::is_behind) {
+        return Ok(Vec::new());
+    }
+    let mut stuck = queue.stuck_tasks().await?;
+    stuck.retain(|one| tasks.iter().any(|task| task.id == one.task.id));
+    tasks.retain(|task| stuck.iter().all(|one| one.task.id != task.id));
+    Ok(stuck)
+}
+
 /// Those of the [last merges](Queue::last_merges) that have not succeeded.
 pub fn unmerged(last_merges: &[Run]) -> Vec<Obstacle> {
     last_merges.iter().filter_map(Obstacle::of_last_step).collect()
 }
 
-/// The first task of an ended batch that did not complete, or the first failure if a halt has cancelled that task.
+/// The first task of an ended or stuck batch that did not complete, or the first failure if a halt has cancelled that task.
 ///
 /// # Errors
 /// [`Error::Store`] when the store cannot be read.
@@ -76,12 +91,18 @@ pub async fn first_failure_of_batch(
         let first = queue.batch_tasks(batch, statuses, 0, 1).await?.pop();
         Ok(queue.tasks_by_id(first.into_iter().map(|row| row.task_id).collect()).await?.pop())
     };
-    let mut first =
-        first_with(&[Status::Failed, Status::TimedOut, Status::Cancelled, Status::Skipped]).await?;
+    let mut statuses = vec![Status::Failed, Status::TimedOut];
+    if batch.counts.has_missed_rows() {
+        statuses.extend([Status::Cancelled, Status::Skipped]);
+    }
+    let mut first = first_with(&statuses).await?;
     let is_halted =
         |task: &Run| task.status_reason_code.as_deref() == Some(ReasonCode::HALTED.as_str());
     if first.as_ref().is_some_and(is_halted) {
         first = first_with(&[Status::Failed, Status::TimedOut]).await?;
+    }
+    if first.is_none() && !batch.has_ended() {
+        return Ok(None);
     }
     Ok(Some(Obstacle { outcome: first.as_ref().map_or(of_batch, outcome_of), task: first }))
 }

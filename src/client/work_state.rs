@@ -11,7 +11,7 @@ use crate::domain::batch::Batch;
 use crate::domain::merge::{MergeRequest, TaskResult, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
-use crate::domain::work::advice::{Branches, Destination, Means, next_steps};
+use crate::domain::work::advice::{Branches, Destination, Hindrance, Means, next_steps};
 use crate::domain::work::facts::{Facts, Location, MergeOutcome, Role, Unfinished};
 use crate::domain::work::released;
 use crate::domain::work::state::{WorkReason, WorkState, decide};
@@ -23,7 +23,6 @@ use crate::store::ops::{
     StoredResult, StoredTurns, discarded_among, failed_work, recent_work, retried_among,
     stored_results, stored_turns, turns_of, unanswered,
 };
-use crate::worktree::{BranchSummary, Misfit};
 
 /// A larger batch is described by the statuses of its tasks, since git would take too long.
 const MAX_PIECES: u32 = 500;
@@ -228,13 +227,13 @@ impl Queue {
         Ok(tasks.iter().filter_map(state_of).collect())
     }
 
-    /// Decides the state of work with a worktree. `merged` is the merged branch of its base.
+    /// Decides the state of work with a worktree. `hindrance` is that of the merged branch of its base.
     pub(super) async fn entry(
         &self,
         stored: StoredResult,
         turns: StoredTurns,
         git: Answer,
-        merged: Option<&BranchSummary>,
+        hindrance: Option<Hindrance>,
     ) -> Result<Entry, Error> {
         let last_merge = stored.last_merge.as_ref();
         let merging = last_merge.filter(|last| !last.has_ended());
@@ -256,7 +255,6 @@ impl Queue {
 
         let stand_in = || Destination { branch: stored.base_branch.clone(), ..Default::default() };
         let destination = git.destination.clone().unwrap_or_else(stand_in);
-        let misfit = merged.and_then(|branch| branch.misfit);
         let branches = stored.work.branch.clone().filter(|_| stored.tree.is_committed);
         let means = Means {
             was_repaired: !stored.repair_ids.is_empty(),
@@ -267,7 +265,7 @@ impl Queue {
                 destination: destination.clone(),
                 is_of_clone: stored.tree.remote.is_some(),
                 has_lost_start: git.branch.has_lost_start,
-                needs_rebuild: misfit.is_some_and(|it| it != Misfit::LacksNewCommits),
+                hindrance,
             }),
             ..means_of_turns(&turns)
         };

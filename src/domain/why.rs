@@ -28,8 +28,8 @@ use crate::domain::scheduling::pause::{Pause, TaskPause};
 use crate::domain::scheduling::resources::of_token as amount_of;
 use crate::domain::scheduling::stagger;
 use crate::domain::tasks::capability::{
-    AGENTS, BATCHES, CapabilityClass, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS, WORKTREES,
-    host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,
+    AGENTS, BATCHES, BEHIND, CapabilityClass, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS,
+    WORKTREES, host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,
 };
 use crate::domain::tasks::ending::start_failure;
 use crate::domain::tasks::kinds::need_li;
@@ -131,6 +131,24 @@ pub(crate) fn paused(task_id: &str, pause: Option<&TaskPause>, now: f64) -> Find
     };
     let what = format!("{what}; run `leasehold resume {}`", quoted(label));
     Finding { check: "pause", blocks: true, what, short: "paused".into() }
+}
+
+/// Reports that a stacked task waits for the work of `earlier`. `stuck` names the work that needs its user first.
+pub(crate) fn behind(earlier: &str, stuck: Option<&str>) -> Finding {
+    let what = match stuck {
+        None => format!("it starts when {earlier} is merged"),
+        Some(stuck) => format!(
+            "it starts when {earlier} is merged, but {stuck} needs you; see `leasehold why {}`",
+            quoted(stuck)
+        ),
+    };
+    Finding { check: TASK, blocks: true, what, short: format!("after {earlier}").into() }
+}
+
+/// Reports that a stacked task lets a merge or a repair finish first.
+pub(crate) fn behind_merge(merge: &str) -> Finding {
+    let what = format!("it lets {merge} finish first, to start from its result");
+    Finding { check: TASK, blocks: true, what, short: format!("after {merge}").into() }
 }
 
 fn pause_in_words(
@@ -292,7 +310,7 @@ impl Findings {
             limit::of_token(token).is_none()
                 && path_of(token).is_none()
                 && stagger::of_token(token).is_none()
-                && *token != PAUSED
+                && ![PAUSED, BEHIND].contains(&token.as_str())
         };
         let needs: Vec<String> = needs.iter().filter(is_advertised).cloned().collect();
         let mut tokens: Vec<&String> = needs.iter().collect();

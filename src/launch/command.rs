@@ -74,6 +74,7 @@ pub struct TaskTree {
     pub(crate) submitted_in: Option<String>,
     /// The checks of a merge.
     pub(crate) checks: Vec<super::merge_check::MergeCheck>,
+    pub(crate) news: Option<crate::domain::worktree::News>,
 }
 
 /// How tasks are launched.

@@ -1,7 +1,7 @@
 //! A report as CommonMark. Text of tasks cannot become a link, an image, HTML or a block of its own.
 
 use super::batch::BatchSection;
-use super::{Report, ReportedTask};
+use super::{MergedBranch, Report, ReportedTask};
 use crate::domain::harmless::harmless;
 use crate::domain::markdown::prose;
 use crate::domain::work::state::WorkState;
@@ -24,16 +24,21 @@ impl Report {
         };
         let some_items =
             |tasks: Vec<&ReportedTask>| tasks.into_iter().map(task_item).collect::<Vec<_>>();
-        let ready = self.merged_branches.iter().map(|branch| {
+        let branch_item = |branch: &MergedBranch| {
             let results = self.contents_of(branch).into_iter().map(|(held, task)| {
                 task.map_or_else(|| item(&held.name, &inline(&held.in_words())), task_item)
             });
             let results: String = results.collect();
             format!("- {}: {}\n{results}", code(&branch.command()), inline(&branch.in_words()))
-        });
+        };
+        let branches = |heading| {
+            let own = self.merged_branches.iter().filter(|branch| branch.heading() == heading);
+            (heading, own.map(branch_item).collect(), None)
+        };
         let mut sections = vec![
             ("Needs you", attention, self.omitted_attention()),
-            ("Ready", ready.collect(), None),
+            branches("Not ready"),
+            branches("Ready"),
         ];
         for group in self.result_groups() {
             let mut items = some_items(group.tasks);
@@ -78,6 +83,7 @@ fn task_item(task: &ReportedTask) -> String {
         .into_iter()
         .chain(task.problem())
         .chain(facts)
+        .chain(task.followers_in_words())
         .map(|part| inline(&part))
         .collect();
     parts.extend(task.worktree.as_ref().map(|tree| match tree.branch_in_words() {

@@ -8,7 +8,7 @@ use crate::domain::describe::quoted;
 use crate::domain::merge::{Checked, ResultState, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::words::short_id;
-use crate::domain::work::advice::Destination;
+use crate::domain::work::advice::{Destination, Hindrance, step_for_merged};
 use crate::domain::work::state::WorkState;
 use crate::worktree::{BranchSummary, Misfit};
 
@@ -38,6 +38,13 @@ pub struct MergedBranch {
     pub earlier_versions: Vec<String>,
     /// Everything that it holds and the base branch lacks, oldest first.
     pub results: Vec<HeldResult>,
+    /// Whether `git merge` can take it now: it fits its base, and holds no work that you have discarded.
+    pub can_be_taken: bool,
+    #[serde(skip)]
+    pub(crate) hindrance: Option<Hindrance>,
+    /// The task whose merge would rebuild it.
+    #[serde(skip)]
+    rebuilder: String,
     #[serde(skip)]
     destination: Destination,
 }
@@ -78,13 +85,15 @@ pub struct SetAsideBranch {
 }
 
 impl MergedBranch {
-    /// `unwanted` names the results whose discard has not taken effect. The caller adds its results.
+    /// `unwanted` are the results whose discard has not taken effect. `first_stacked` names its oldest stacked result.
+    /// The caller adds its results.
     pub(crate) fn new(
         repository: &str,
         base_branch: &str,
         destination: Destination,
         summary: &BranchSummary,
-        unwanted: &[String],
+        unwanted: &[Hindrance],
+        first_stacked: Option<&str>,
     ) -> MergedBranch {
         let check = summary.checked.as_ref().map_or_else(
             || {
@@ -95,9 +104,18 @@ impl MergedBranch {
             },
             Checked::text,
         );
-        let unwanted =
-            unwanted.iter().map(|name| format!("it still has {name}, which you asked to discard"));
-        let warnings = misfit_in_words(summary, base_branch).into_iter().chain(unwanted);
+        let hindrance = hindrance_of(summary, unwanted);
+        let unwanted = unwanted.iter().filter_map(|hindrance| match hindrance {
+            Hindrance::Misfit => None,
+            Hindrance::Reverting(name) | Hindrance::RevertFailed(name) => {
+                Some(format!("it still has {name}, which you asked to discard"))
+            }
+        });
+        // Later stacked results would wait for that one.
+        let rebuilder =
+            first_stacked.or(summary.last_whole.as_deref()).map_or("TASK".into(), quoted);
+        let misfit = misfit_in_words(summary, base_branch, &rebuilder, first_stacked.is_some());
+        let warnings = misfit.into_iter().chain(unwanted);
         MergedBranch {
             repository: repository.into(),
             branch: merged_branch(base_branch),
@@ -110,17 +128,27 @@ impl MergedBranch {
             task_ids: Vec::new(),
             earlier_versions: Vec::new(),
             results: Vec::new(),
+            can_be_taken: hindrance.is_none() && !summary.is_base_gone,
+            hindrance,
+            rebuilder,
             destination,
         }
     }
 
-    /// The command that takes it. If its base branch is gone, the command merges its results for another one.
+    /// The command that takes it. If it [cannot be taken](Self::can_be_taken), the command leads there instead: it rebuilds the
+    /// branch, waits for a discard, or merges the results for another base.
     pub fn command(&self) -> String {
         if !self.destination.is_substitute {
-            return self.destination.take(&self.branch);
+            let step = step_for_merged(&self.destination, &self.branch, self.hindrance.as_ref());
+            return step.command(&self.rebuilder);
         }
         let ids = Vec::from_iter(self.task_ids.iter().map(|id| short_id(id)));
         self.destination.merge(&ids.join(" "))
+    }
+
+    /// The heading of its section in a report.
+    pub fn heading(&self) -> &'static str {
+        if self.hindrance.is_some() { "Not ready" } else { "Ready" }
     }
 
     /// Whether its checks have passed without a doubt, with the current base.
@@ -142,16 +170,37 @@ impl MergedBranch {
     }
 }
 
-fn misfit_in_words(summary: &BranchSummary, base: &str) -> Option<String> {
+/// Why a merged branch must not be taken. A discard that is under way comes first, since it may end a conflict.
+pub(crate) fn hindrance_of(summary: &BranchSummary, unwanted: &[Hindrance]) -> Option<Hindrance> {
+    let needs_rebuild = !summary.is_base_gone && summary.misfit.is_some_and(Misfit::needs_rebuild);
+    let is_reverting = |it: &&Hindrance| matches!(it, Hindrance::Reverting(_));
+    let misfit = needs_rebuild.then_some(&Hindrance::Misfit);
+    unwanted.iter().find(is_reverting).or(misfit).or(unwanted.first()).cloned()
+}
+
+fn misfit_in_words(
+    summary: &BranchSummary,
+    base: &str,
+    rebuilder: &str,
+    is_stacked: bool,
+) -> Option<String> {
     if summary.is_base_gone {
         return Some(format!("its base {base} is gone, so its results must be merged again"));
     }
-    let task = summary.last_whole.as_deref().map_or("TASK".into(), quoted);
-    let rebuild = format!("rebuild it first with `leasehold merge {task}`");
+    let rebuild = if is_stacked {
+        format!(
+            "a worker soon rebuilds it without an agent; if none does, run `leasehold merge {rebuilder}`"
+        )
+    } else {
+        format!("rebuild it first with `leasehold merge {rebuilder}`")
+    };
     Some(match summary.misfit? {
         Misfit::Outdated => format!("{base} was rewritten or has a part of it, so {rebuild}"),
         Misfit::LegacyRepair => {
             format!("a rebase would drop a repair of an earlier release, so {rebuild}")
+        }
+        Misfit::Conflicts if is_stacked => {
+            format!("it conflicts with new commits of {base}, so {rebuild}")
         }
         Misfit::Conflicts => format!(
             "it conflicts with new commits of {base}; discard what you have taken, and {rebuild}"

@@ -85,6 +85,8 @@ pub struct ReportedTask {
     pub result: Option<TaskResult>,
     /// Where its piece of work stands.
     pub work: WorkSummary,
+    /// How many stacked tasks cannot start until it is merged or discarded.
+    pub stuck_tasks: usize,
 }
 
 /// The result of a completion check.

@@ -145,6 +145,7 @@ impl Row {
             row.details.extend(answer.as_deref().map(|answer| Detail::Answer(one_line(answer))));
         }
         row.details.extend(task.hint().map(|hint| Detail::Whole(hint.into())));
+        row.details.extend(task.followers_in_words().map(Detail::Whole));
         for (command, condition) in task.advice() {
             row.details.push(Detail::Advice(harmless(&command)));
             row.details.extend(condition.map(|words| Detail::Whole(format!("This {words}."))));
@@ -198,7 +199,8 @@ impl Report {
             let together = Row { is_wide: true, ..Row::new(mark, "together", &branch.in_words()) };
             let results = self.contents_of(branch).into_iter();
             let rows = results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::of));
-            let title = format!("READY  {}", harmless(&branch.command()));
+            let title =
+                format!("{}  {}", branch.heading().to_uppercase(), harmless(&branch.command()));
             sections.push((title, [together].into_iter().chain(rows).collect(), None));
         }
         for group in self.result_groups() {

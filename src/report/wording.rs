@@ -281,12 +281,20 @@ impl ReportedTask {
         let is_stuck = self.work.state == WorkState::NeedsYou
             && (self.title.is_some() || self.worktree.is_some());
         let is_astray = self.work.reason == WorkReason::NotImported
+            || self.stuck_tasks > 0
             || self.work.reason == WorkReason::BaseGone && !self.work.is_in_merged_branch;
         let name = quoted(self.label.rsplit(' ').next().unwrap_or_default());
         let steps = self.work.steps.iter().filter(|_| is_stuck || is_astray);
         let advice =
             |step: &Step| (step.command(&name), step.has_condition().then(|| step.purpose()));
         steps.map(advice).collect()
+    }
+
+    /// Such as `2 items wait for this`, if any do.
+    pub fn followers_in_words(&self) -> Option<String> {
+        let verb = if self.stuck_tasks == 1 { "waits" } else { "wait" };
+        (self.stuck_tasks > 0)
+            .then(|| format!("{} {verb} for this", plural(self.stuck_tasks, "item")))
     }
 
     /// A likely cause of a red base.

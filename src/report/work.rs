@@ -14,7 +14,7 @@ use crate::domain::harmless::{cut, uncoloured};
 use crate::domain::merge::{MergeRequest, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::work::advice::Step;
-use crate::domain::work::facts::{Facts, MergeOutcome, TurnOutcome};
+use crate::domain::work::facts::{Facts, Location, MergeOutcome, TurnOutcome};
 use crate::domain::work::state::{Decision, WorkReason, WorkState, merge_problem, turn_problem};
 use crate::store::Run;
 use crate::worktree::listed;
@@ -52,6 +52,9 @@ pub struct WorkSummary {
     /// Whether a merge has run the failed check of its turn again.
     #[serde(skip)]
     pub(crate) is_rechecked: bool,
+    /// Whether the merged branch has its latest turn.
+    #[serde(skip)]
+    pub(crate) is_merged: bool,
 }
 
 impl WorkSummary {
@@ -177,6 +180,8 @@ impl<'a> Details<'a> {
             steps,
             has_doubts: is_accepted && doubts.is_some(),
             is_rechecked,
+            is_merged: facts.location == Location::MergedBranch
+                && facts.merge == MergeOutcome::Passed,
             ..WorkSummary::default()
         };
 

@@ -129,12 +129,19 @@ impl Handle {
         Ok(self.supervisor.send(WhenIdle).await.map_err(StoreError::from)?)
     }
 
-    /// Whether any task that this worker could run waits or runs, here or on another worker. Paused tasks do not count.
+    /// Whether any task that this worker could run waits or runs, here or on another worker. Paused tasks do not count,
+    /// and neither do those that are [stuck](crate::client::StuckTask).
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn is_work_left(&self) -> Result<bool, Error> {
-        self.queue.read(Outstanding { offer: self.services.current_offer() }).await
+        let outstanding = || self.queue.read(Outstanding { offer: self.services.current_offer() });
+        if outstanding().await? {
+            return Ok(true);
+        }
+        // The last merge may have made way for a stacked task.
+        Box::pin(self.queue.tend_stacks()).await?;
+        outstanding().await
     }
 
     /// Sends the [default receiver](super::Runtime::start_notifying) what is due, such as the report of a drained queue. Call

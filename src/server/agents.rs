@@ -3,6 +3,7 @@
 use leasehold::agents::Agent;
 use leasehold::domain::redrive::NewTry;
 use leasehold::internal::billing_warning;
+use leasehold::internal::take_in_base;
 use leasehold::store::Run;
 use leasehold::types::{Network, Words};
 use leasehold::{Draft, NewTask, Patch};
@@ -12,8 +13,15 @@ use super::answers::Task;
 use super::problem::Problem;
 use crate::view::merges::has_check;
 
-/// The check, the setup command, the network access and the `merge` that a reply replaces.
-pub(super) type ReplyChanges = (Option<Words>, Option<Words>, Option<Network>, Option<bool>);
+/// How a reply differs from its task.
+#[derive(Default)]
+pub(super) struct ReplyChanges {
+    pub check: Option<Words>,
+    pub setup: Option<Words>,
+    pub network: Option<Network>,
+    pub merge: Option<bool>,
+    pub update_base: Option<bool>,
+}
 
 impl Web {
     /// Warns of a host without a worker, and of what would limit the agent or its check on this machine.
@@ -85,15 +93,20 @@ impl Web {
             let detail = format!("a task of the kind {} takes no replies", to.action_kind);
             return Err(Problem::new(409, "not_an_agent", detail));
         }
-        let is_plain = new.env.is_empty() && matches!(changes, (None, None, None, _));
+        let ReplyChanges { check, setup, network, merge, update_base } = changes;
+        let is_plain =
+            new.env.is_empty() && check.is_none() && setup.is_none() && network.is_none();
         let web = self.for_follow_up(!is_plain, "reply")?;
         web.allow_variables(new.env.keys())?;
         let caller = web.caller_variables();
         let mut draft = Draft::of(web.queue.draft_reply(to, text, new, caller.as_ref()).await?);
         self.require_sandbox(&draft.task, "reply")?;
         let mut patch = Patch::default();
-        (patch.check, patch.setup, patch.network, patch.merge) = changes;
+        (patch.check, patch.setup, patch.network, patch.merge) = (check, setup, network, merge);
         web.apply(&mut draft, &patch)?;
+        if update_base == Some(true) && !take_in_base(&mut draft.task.settings) {
+            return Err(Problem::invalid("update_base updates a worktree, and this task has none"));
+        }
         web.normalize(&mut draft.task);
         web.authorize_follow_up(&draft.task, "reply")?;
         let settings = &mut draft.task.settings;

@@ -256,6 +256,9 @@ pub(crate) struct WholeTask {
     pub definition: Definition,
     /// The merge status of its branch. null if it has no branch.
     pub result: Option<TaskResult>,
+    /// After a wait, the id of the earlier work that needs you before this stacked task can start. Waiting longer does not help.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stuck_behind: Option<String>,
 }
 
 impl WholeTask {
@@ -269,6 +272,7 @@ impl WholeTask {
             args: detail.task.action_args.value(),
             definition: detail.into(),
             result: None,
+            stuck_behind: None,
         }
     }
 }

@@ -17,8 +17,8 @@ use serde_json::json;
 use super::problem::{Answer, Problem};
 
 /// The fields that a task lacks.
-pub(crate) const BATCH_FIELDS: [&str; 6] =
-    ["each", "max_parallel", "halt_after", "stagger", "append", "append_by"];
+pub(crate) const BATCH_FIELDS: [&str; 7] =
+    ["each", "max_parallel", "halt_after", "stagger", "append", "append_by", "in_order"];
 /// Each task costs time for each column, and the checks of a grid are quadratic.
 const MAX_COLUMNS: usize = 1000;
 
@@ -29,6 +29,7 @@ pub(crate) struct BatchForm {
     max_parallel: Option<u32>,
     halt_after: Option<u32>,
     stagger: Option<Duration>,
+    is_in_order: bool,
     pub appends: bool,
     pub append_by: Option<String>,
 }
@@ -40,10 +41,19 @@ impl BatchForm {
         let Value::Object(mut fields) = json::parse_unique(text).map_err(not_json)? else {
             return Err(Problem::invalid_task("not_an_object", "a batch is a JSON object"));
         };
-        let [each, max_parallel, halt_after, stagger, append, append_by] =
+        let [each, max_parallel, halt_after, stagger, append, append_by, in_order] =
             BATCH_FIELDS.map(|name| fields.shift_remove(name).unwrap_or_default());
         let text = Value::Object(fields).to_string();
-        let template = Spec::from_json(&text).map_err(with_batch_fields)?;
+        let mut template = Spec::from_json(&text).map_err(with_batch_fields)?;
+        let is_in_order = match in_order {
+            Value::Null | Value::Bool(false) => false,
+            Value::Bool(true) if template.stack != Some(false) => true,
+            _ => {
+                let detail = "in_order takes true or false, and implies stack";
+                return Err(Problem::invalid_task("in_order", detail));
+            }
+        };
+        template.stack = template.stack.or(is_in_order.then_some(true));
         let parameters = parameters(each).map_err(Error::from)?;
         if text.len().saturating_mul(parameters.count()) > MAX_BATCH_BYTES {
             return Err(Error::from(BatchRefusal::TooLarge(MAX_BATCH_BYTES)).into());
@@ -58,6 +68,7 @@ impl BatchForm {
             }
         };
         Ok(BatchForm {
+            is_in_order,
             appends,
             append_by,
             template,
@@ -91,6 +102,7 @@ impl BatchForm {
         let mut template = build(self.template)?;
         template.settings.cwd = cwd.or(template.settings.cwd);
         let batch = NewBatch::new(template, self.parameters);
+        let batch = if self.is_in_order { batch.in_order() } else { batch };
         Ok(batch.max_parallel(self.max_parallel).halt_after(self.halt_after).stagger(self.stagger))
     }
 }
@@ -227,6 +239,7 @@ impl JsonSchema for BatchForm {
             json!({ "description": "Start its tasks at least this far apart: a duration such as 3s, or a number of seconds.", "type": ["string", "number", "null"] }),
             json!({ "description": "Add only the rows that the batch with this name lacks, or create it.", "type": ["boolean", "null"] }),
             json!({ "description": "As append, but a row is known by this column alone.", "type": ["string", "null"] }),
+            json!({ "description": "Start each task when the one before is merged, also across appends. It implies stack.", "type": ["boolean", "null"] }),
         ];
         let mut schema = Spec::json_schema(generator);
         if let Some(fields) = schema.get_mut("properties").and_then(|all| all.as_object_mut()) {

@@ -159,6 +159,8 @@ pub(crate) struct ReplyForm {
     pub network: Option<leasehold::types::Network>,
     /// Whether to merge the result. The default is that of the task.
     pub merge: Option<bool>,
+    /// Merge the new commits of the base branch first. A reply to stacked work always does.
+    pub update_base: Option<bool>,
 }
 
 /// The options of a merge or a revert.

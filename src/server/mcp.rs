@@ -51,7 +51,7 @@ use crate::view::results::{Reported, results_in_words};
 use crate::view::work::{advice_in_words, in_words};
 use crate::view::worktrees::{NO_CHANGES, Stat, TaskWorktree, notes};
 use batches::changed;
-use deadline::{Deadline, unfinished};
+use deadline::{Deadline, stuck, unfinished};
 use leasehold::client::WorkState;
 use leasehold::domain::words::short_id;
 use leasehold::internal::waits::{self, deciding_step};
@@ -132,6 +132,8 @@ struct Reply {
     network: Option<Network>,
     /// Whether to merge the result. The default is that of the task.
     merge: Option<bool>,
+    /// Merge the new commits of the base branch first. A reply to stacked work always does.
+    update_base: Option<bool>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -303,7 +305,10 @@ impl Mcp {
         }
         let (last, outcome) = step.unwrap_or_else(|| (task.clone(), waits::outcome_of(task)));
         let is_over = last.has_ended();
-        if !is_over {
+        let waiting = waits::take_stuck(&self.web.impatient(), &mut vec![last.clone()]).await?;
+        if let Some(own) = waiting.first() {
+            text += &stuck(&own.behind.id);
+        } else if !is_over {
             text += &unfinished(&task.id, last.state() == Some(Status::Running));
             text += &self.lack(&last).await?;
         }
@@ -419,8 +424,10 @@ impl Mcp {
             }
             "reply" => {
                 self.need(Scope::Operate)?;
-                let Reply { task, text, check, setup, network, merge } = read(arguments)?;
-                let changes = (check, setup, network, merge);
+                let Reply { task, text, check, setup, network, merge, update_base } =
+                    read(arguments)?;
+                let changes =
+                    super::agents::ReplyChanges { check, setup, network, merge, update_base };
                 line(&self.web.reply(&task, &text, &NewTry::default(), changes).await?)
             }
             "merge" => self.decide(Decision::Merge, read(arguments)?).await?,

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use leasehold::Queue;
-use leasehold::client::{MergeOptions, MergePlan, Selection, TaskResult, WorkState};
+use leasehold::client::{MergeOptions, MergePlan, Selection, StuckTask, TaskResult, WorkState};
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::worktree::TARGET;
-use leasehold::internal::waits::{Obstacle, WaitOutcome, deciding_step, unmerged};
+use leasehold::internal::waits::{Obstacle, WaitOutcome, deciding_step, take_stuck, unmerged};
 use leasehold::internal::{Sort, impatient, open_failures};
 use leasehold::store::Run;
 use leasehold::types::Batch;
@@ -110,11 +110,15 @@ impl Web {
         // The merge is looked up for the status that the response has, and the result must not be older than the merge.
         let detail = self.queue.detail(&run.id).await?;
         let mut whole = self.described(&detail).await?;
+        let mut last = detail.task.clone();
         if let Some((step, outcome)) = deciding_step(&self.queue, &detail.task).await? {
+            last = step.clone();
             whole.task.reason = Some(in_words(&step, outcome));
             whole.task.exit_code = outcome.process_code;
             whole.task.status = outcome.status.map_or(step.status, |status| status.to_string());
         }
+        let stuck = take_stuck(&self.impatient(), &mut vec![last]).await?;
+        whole.stuck_behind = stuck.into_iter().next().map(|it| it.behind.id);
         Ok(WholeTask { result: self.task_result(&detail.task).await?, ..whole })
     }
 
@@ -122,9 +126,17 @@ impl Web {
     pub(super) async fn awaited_batch(&self, batch: &Batch) -> Answer<ShownBatch> {
         let mut shown = ShownBatch::from(self.tallied(batch.clone()).await?);
         if !batch.has_ended() {
+            let stuck = self.impatient().stuck_rest(batch).await?;
+            shown.warnings = StuckTask::in_words(&stuck);
+            shown.stuck_behind = stuck.into_iter().next().map(|it| it.behind.id);
             return Ok(shown);
         }
-        let mut merges = unmerged(&self.queue.last_merges_of_batch(&batch.id).await?);
+        let mut last = self.queue.last_merges_of_batch(&batch.id).await?;
+        let mut merges = unmerged(&last);
+        let stuck = take_stuck(&self.impatient(), &mut last).await?;
+        if last.iter().all(Run::has_ended) {
+            shown.stuck_behind = stuck.into_iter().next().map(|it| it.behind.id);
+        }
         merges.sort_on(Obstacle::has_ended);
         if let Some(first) = merges.first() {
             shown.status =

@@ -100,6 +100,12 @@ impl Run {
         !self.has_ended() && crate::domain::capability::is_paused(needs)
     }
 
+    /// Whether it is stacked, and no worker has found yet that the work before it is merged.
+    pub(crate) fn is_behind(&self) -> bool {
+        let needs = self.required_capabilities.as_ref().map(|text| text.0.as_str());
+        !self.has_ended() && crate::domain::capability::is_behind(needs)
+    }
+
     /// What the coding agent of an ended task has said of its own work, if it has.
     pub fn agent_outcome(&self) -> Option<AgentOutcome> {
         self.declared().map(|declared| declared.outcome)

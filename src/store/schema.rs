@@ -380,6 +380,8 @@ tables! {
         merge_limit -> Nullable<Text>,
         merged_tip -> Nullable<Text>,
         discarded_at -> Nullable<Double>,
+        examined_tips -> Nullable<Text>,
+        rebuilt_on -> Nullable<Text>,
     }
 
     leasehold_missed_runs (schedule, last_at) {
@@ -409,6 +411,7 @@ tables! {
         submitter -> Nullable<Text>,
         repository -> Nullable<Text>,
         appended_at -> Nullable<Double>,
+        notes -> Nullable<Json>,
     }
 
     leasehold_batch_tasks (batch_id, number) {
@@ -418,6 +421,9 @@ tables! {
         status -> Text,
         parameters -> Json,
         discarded_id -> Nullable<Text>,
+        follows -> Nullable<Integer>,
+        source -> Nullable<Text>,
+        withdrawn_id -> Nullable<Text>,
     }
 
     leasehold_submitters (submitted_at) {

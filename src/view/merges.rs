@@ -11,8 +11,16 @@ use serde::Serialize;
 const MERGED_PREFIX: &str = "leasehold-merged/";
 pub(crate) const REPAIR: &str = "repair";
 /// Options that the queue sets for itself.
-pub(crate) const INTERNAL_OPTIONS: [&str; 7] =
-    [REPAIR, "base_tip", "has_max_failures", "li_branch", "merge_repository", "resumes", "source"];
+pub(crate) const INTERNAL_OPTIONS: [&str; 8] = [
+    REPAIR,
+    "base_tip",
+    "has_max_failures",
+    "li_branch",
+    "merge_repository",
+    "resumes",
+    "source",
+    "update_base",
+];
 
 /// What to do with a result.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -28,7 +28,11 @@ impl Tree {
         let (committed, branch) =
             (self.record.committed.take(), self.record.branch.clone().unwrap_or_default());
         let commit = match self.is_ready() {
-            true => self.commit_files().and_then(|commit| self.end_repair(commit))?,
+            true => {
+                let commit = self.commit_files()?;
+                self.record.is_unchanged_attempt = self.has_files_of_start(&commit)?;
+                self.end_repair(commit)?
+            }
             false => {
                 if self.record.stage == Stage::Creating {
                     // It holds no work, and would keep its branch checked out.
@@ -76,6 +80,14 @@ impl Tree {
         self.record.warnings.dedup();
         self.save()?;
         Ok(diff)
+    }
+
+    /// Whether a commit has the files that the attempt has started with.
+    fn has_files_of_start(&self, commit: &str) -> Result<bool> {
+        let record = &self.record;
+        let start = record.merging.as_ref().map_or(&record.head, |merging| &merging.files);
+        let compare = ["diff-tree", "--quiet", "-r", "--no-textconv", start, commit];
+        Ok(start == commit || self.repository_git().answer(compare)?.0)
     }
 
     /// Returns the commit that has the tree's files. Its parent is the tree's `HEAD`, on whichever branch the task left it.

@@ -119,11 +119,12 @@ impl Tree {
     ) -> Result<()> {
         let Snapshot { git, files, .. } = &inspection.snapshot;
         let mut warnings = review(git, &self.record, files, check)?;
-        let is_recheck = is_recheck || self.record.merging.is_some();
+        let is_recheck = is_recheck || self.record.open_merge().is_some();
         let has_work = is_recheck && self.record.head != self.record.base;
         let is_unchanged =
             !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files);
-        let is_reply = self.record.task_id != self.record.tree_id && self.record.merging.is_none();
+        let is_reply =
+            self.record.task_id != self.record.tree_id && self.record.open_merge().is_none();
         self.record.is_unchanged_reply = is_unchanged && is_reply;
         if self.record.is_unchanged_reply {
             self.save()?;

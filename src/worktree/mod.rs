@@ -52,11 +52,11 @@ pub use git::git_command;
 pub(crate) use git::is_repository_variable;
 pub use include::included_files;
 pub(crate) use inspect::Inspection;
-pub use merge::REBASED;
 pub(crate) use merge::{
-    BranchFacts, BranchSummary, Foundation, Logged, Misfit, Omitted, Replayed, Repository, Search,
-    Seat, Target, live_diff,
+    BranchFacts, BranchSummary, CatchUp, Foundation, Logged, Misfit, Omitted, Replayed, Repository,
+    Search, Seat, Target, Tips, live_diff,
 };
+pub use merge::{PUBLISHED, REBASED, USERS_REFERENCES};
 pub(crate) use open::{Request, Session, Start};
 pub use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin, project_files};

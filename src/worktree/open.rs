@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::fs;
 
 use super::git::TIMEOUT;
-use super::merge::Foundation;
+use super::merge::{CatchUp, Foundation};
 use super::tree::{RECORD, Record, Stage, Tree, Trees, take_lock};
 use super::{Result, WorktreeError};
 use crate::domain::merge::{Candidate, Work};
@@ -36,6 +36,9 @@ pub(crate) struct Request {
     pub candidate: Option<Candidate>,
     /// Only a reply has this.
     pub session: Option<Session>,
+    pub catch_up: Option<CatchUp>,
+    /// Whether it builds on the branch of another task.
+    pub has_base_task: bool,
 }
 
 /// The work that a reply continues.
@@ -83,6 +86,7 @@ impl Trees {
         let mut tree = Tree { path, record, lock };
         let continuation = request.start.sent_from.and_then(|source| source.continuation);
         tree.record.base_tip = request.start.base_tip;
+        let has_run = request.start.earlier.is_some();
         let Request { attempt: Attempt { task_id, attempt }, subject, candidate, session, .. } =
             request;
         if tree.record.task_id == task_id && tree.record.attempt > attempt {
@@ -101,6 +105,7 @@ impl Trees {
         (record.candidate, record.merging, record.diagnosis) = (candidate, None, None);
         record.warnings.clear();
         record.is_unchanged_reply = false;
+        let seen = record.head.clone();
         if let Some(Session { work, base_branch, is_discarded: false, is_repair, .. }) = &session
             && *work.task_id != tree.record.task_id
             && (is_detached || !tree.is_ready())
@@ -114,18 +119,26 @@ impl Trees {
             }
         }
         let has_uncommitted = tree.is_ready() && !is_detached;
+        let catch_up = request.catch_up.filter(|_| !has_uncommitted);
+        let newest = catch_up.map(|kind| tree.find_newest(kind)).transpose()?.flatten();
+        if let Some(newest) = newest.as_ref().filter(|_| !request.has_base_task) {
+            tree.skip_to(newest)?;
+        }
         match tree.is_ready() && tree.record.candidate.is_none() {
             true => tree.reopen(is_detached)?,
             false => tree.create()?,
         }
         tree.set_base_branch();
-        if let Some(session) = session.filter(|_| !has_uncommitted) {
-            tree.plan_repair(
-                &session.work,
-                &session.base_branch,
-                &session.foundations,
-                session.is_repair,
-            )?;
+        if let Some(session) = session.as_ref().filter(|_| !has_uncommitted) {
+            tree.plan_repair(session, catch_up)?;
+        }
+        // A further attempt of a first turn continues its work. Its merge takes in the rest.
+        let is_new_turn = session.is_some() || request.has_base_task;
+        if let Some(newest) = newest.filter(|_| is_new_turn && tree.record.merging.is_none()) {
+            tree.plan_catch_up(newest, session.as_ref().map_or(&[], |it| &it.work.earlier))?;
+        }
+        if catch_up.is_some() && has_run {
+            tree.record.news = tree.news_since(&seen)?;
         }
         fs::create_dir_all(tree.directory())?;
         Ok(tree)

@@ -18,7 +18,7 @@ use crate::domain::diagnosis::Diagnosis;
 use crate::domain::fnv::fnv;
 use crate::domain::merge::{Candidate, Work};
 use crate::domain::remote::Source;
-use crate::domain::worktree::{BranchPlace, DiffStat, TreeState, Worktree};
+use crate::domain::worktree::{BranchPlace, DiffStat, News, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
 
 pub(super) const RECORD: &str = "record";
@@ -161,10 +161,17 @@ pub(crate) struct Record {
     /// What a merge checks in this tree. Such a tree has no branch, and holds no work.
     pub candidate: Option<Candidate>,
     pub(super) merging: Option<Merging>,
+    /// What this attempt has taken in since its agent last saw the tree.
+    #[serde(skip)]
+    pub news: Option<News>,
+    /// Whether this attempt has left the files of its branch as they were.
+    #[serde(skip)]
+    pub is_unchanged_attempt: bool,
 }
 
-/// A merge that the agent of this attempt must finish.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+/// A merge that this attempt starts with.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct Merging {
     /// The commit that is merged into the task's branch.
     pub onto: String,
@@ -174,6 +181,12 @@ pub(super) struct Merging {
     /// The tree object that the agent starts from, and the index entries of its unresolved files.
     pub files: String,
     pub stages: Vec<OsString>,
+    /// The commit of a merge that is finished already. Without one, the agent must finish it.
+    pub commit: Option<String>,
+    /// Whether the work keeps its base, as it does after the agent's own merge. Otherwise `onto` becomes that.
+    pub keeps_base: bool,
+    /// Whether the merged branch has the work as it is, so that the merge matters only if the agent changes something.
+    pub is_work_merged: bool,
 }
 
 /// Why a tree outlives its task.
@@ -204,6 +217,11 @@ impl Record {
     /// Whether only the user may remove the tree.
     pub(crate) fn is_kept(&self) -> bool {
         self.kept.as_ref().is_some_and(|kept| !kept.is_in_use)
+    }
+
+    /// The merge that the agent of this attempt must finish.
+    pub(super) fn open_merge(&self) -> Option<&Merging> {
+        self.merging.as_ref().filter(|merging| merging.commit.is_none())
     }
 
     pub(super) fn is_provided(&self, path: &Path) -> bool {

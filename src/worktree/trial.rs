@@ -79,6 +79,8 @@ impl Trial {
             stem: "init".into(),
             subject: String::new(),
             path: None,
+            catch_up: None,
+            has_base_task: false,
             start: Start {
                 origin,
                 earlier: None,

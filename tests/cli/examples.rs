@@ -20,9 +20,11 @@ fn run_examples(desk: &Desk, verb: &str, before: &str) -> Vec<String> {
 #[test]
 fn the_first_screen_works_in_order() {
     let desk = Desk::new();
-    assert_eq!(run_examples(&desk, "", "")[3], "epoch\n{\"acc\": 0.5}\n");
+    desk.sh("echo '- Look' >TODO.md; echo 'agent = \"claude\"' >.leasehold.toml; leasehold init --trust");
+    assert!(run_examples(&desk, "", "")[0].starts_with("+ todo.1  Look"));
     desk.sh("leasehold wait --all");
-    assert_eq!(desk.json("leasehold list --status completed --json").as_array().unwrap().len(), 2);
+    assert_eq!(desk.sh("leasehold log train"), "epoch\n{\"acc\": 0.5}\n");
+    assert_eq!(desk.json("leasehold show todo.1 --json")["status"], "completed");
 }
 
 #[test]
@@ -49,9 +51,12 @@ fn the_examples_for_commands_work() {
 #[test]
 fn the_examples_for_agents_work() {
     let desk = Desk::new();
-    desk.sh("seq 7 >todo.txt; echo Look | tee review.md >feedback.md; echo test: >Makefile
-        git add .; git commit -qm more; leasehold start; leasehold add --merge 'touch new'");
-    for verb in ["agent", "reply", "diff", "merge", "discard"] {
+    desk.sh(
+        "seq -f '- %g' 7 >TODO.md; echo Look | tee review.md >feedback.md; echo test: >Makefile
+        mkdir docs; cp TODO.md docs/plan.md; git add .; git commit -qm more
+        leasehold todo --agent claude; leasehold add --merge 'touch new'",
+    );
+    for verb in ["todo", "agent", "reply", "diff", "merge", "discard"] {
         run_examples(&desk, verb, "leasehold wait --all; git clean -qf");
     }
     // The first two are alternatives, and the third approves the file of the second.

@@ -105,7 +105,8 @@ class QueueTest(FreshHome):
         with leasehold.worker("--allow-command=sh") as queue:
             each = {"word": ["it's $(x)", Decimal("0.10")], "n": range(60)}
             batch = queue.submit_batch("echo {word} {n}", each=each, name="later", after="1h")
-            self.assertEqual({*batch, "affected", "warnings", "work"}, set(leasehold.Batch.__annotations__))
+            optional = {"affected", "stuck_behind", "warnings", "work"}
+            self.assertEqual({*batch, *optional}, set(leasehold.Batch.__annotations__))
             tasks = list(queue.list(batch=batch))
             self.assertEqual([task["name"] for task in tasks], [f"later.{n}" for n in range(1, 121)])
             self.assertEqual(tasks[-1]["batch"]["parameters"], {"word": "0.10", "n": "59"})

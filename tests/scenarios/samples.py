@@ -102,6 +102,8 @@ def tasks(
             "worktree": Sample(True, {"execution_target": "local_worktree"}),
             "merge": Sample(True, {"merge": True}),
             "squash": Sample(True, {"squash": True}),
+            "stack": Sample(True, {"stack": True, "merge": True, "squash": True}),
+            "stop_unchanged": Sample(True, {"stop_unchanged": True}),
             "isolate": Sample("files", {"isolate": "files"}),
             "parallel_checks": Sample(3, {"parallel_checks": 3}),
             "no_prepare": Sample(True, {"no_prepare": True}),

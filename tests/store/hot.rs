@@ -282,6 +282,8 @@ pub const ALL: [Hot; 34] = [
             RUNS_KEY,
             BATCH_KEY,
             BATCH_STATUSES,
+            "leasehold_behind",
+            "leasehold_watched",
             QUEUE,
             NOTIFICATIONS_DUE,
         ],

@@ -133,6 +133,7 @@ fn fill(raw: &mut Raw) {
         "INSERT INTO leasehold_steps (task_id, step, kind, attempt, begun_at)
          SELECT id, 1, 'command', 1, fired_at FROM schedule_runs",
     );
+    raw.run("INSERT INTO leasehold_results (task_id) SELECT id FROM schedule_runs");
     raw.run(
         "INSERT INTO leasehold_transition_keys
          SELECT id, 'other', 'h', 'f', 'a0-a0', 'queued', 'running', 1 FROM schedule_runs WHERE id LIKE '%7'",

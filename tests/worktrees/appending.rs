@@ -145,9 +145,6 @@ fn a_day_without_the_flag_and_a_resaved_table_do_not_repeat_rows_silently() {
         repo.run(&["add", "--name", "b", "--each", "n=2", "echo {n}"]);
         repo.run(&["cancel", &repo.run(&["add", "--name", "b", "--each", "n=1,3", "echo {n}"])]);
         assert_has(repo.says(0, &append("n=1..3", &["echo {n}"])), "1 added as b.2; 2 were");
-        assert_has(
-            repo.says(0, &append("n=1.0,3", &["echo {n}"])),
-            "differ from b.1 only in notation",
-        );
+        assert_has(repo.says(0, &append("n=1.0,3", &["echo {n}"])), "`leasehold cancel b.3`");
     });
 }

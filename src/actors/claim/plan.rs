@@ -150,6 +150,7 @@ impl Pass {
         }
         tasks.retain(|task| !adopting.contains(&task.id));
         let order = self.add_turns(&classes, pauses, &mut tasks).await?;
+        let has_stacked = self.hold_for_merges(&mut tasks).await?;
         in_queue_order(&mut tasks);
         let mut plan = ClaimPlan::new(&self.offer, limit, busy).within(room.free);
         let mut tasks = tasks.into_iter();
@@ -158,7 +159,8 @@ impl Pass {
         }
         // Of each class at least this many were read, if there are so many.
         let has_pages = classes.len() <= limit || order.is_some();
-        let known = if has_pages && next.is_none() { PAGE_ROWS } else { limit };
+        // A refill would not see the merge of the task whose slot it takes.
+        let known = if has_pages && next.is_none() && !has_stacked { PAGE_ROWS } else { limit };
         let mut pass = plan.into_pass();
         if let Some((turns, submitters)) = order {
             pass.in_turns(turns, &submitters);
@@ -180,12 +182,13 @@ impl Pass {
         let (busy, room) = self.read_room(seen, &classes).await?;
         self.keep_claimable(&mut classes, &busy, &room, pauses).await;
         let mut tasks: Vec<QueuedTask> = classes.iter().filter_map(ReadyClass::head).collect();
+        let has_stacked = self.hold_for_merges(&mut tasks).await?;
         let (in_flight, postponed) = (self.in_flight(), self.state.postponed.borrow());
         tasks.retain(|task| {
             !in_flight.contains(&task.id) && !postponed.has(&task.id, Instant::now())
         });
-        let (known, mut plan) =
-            (tasks.len(), ClaimPlan::new(&self.offer, slots, busy).within(room.free));
+        let known = if has_stacked { 0 } else { tasks.len() };
+        let mut plan = ClaimPlan::new(&self.offer, slots, busy).within(room.free);
         plan.take_page(tasks);
         Ok(Candidates {
             pass: plan.into_pass(),

@@ -239,6 +239,9 @@ async fn conclude(
     {
         Box::pin(payment::judge(services, attempt, ending)).await;
     }
+    if committed.as_ref().is_some_and(|it| it.tree.record.is_unchanged_attempt) {
+        Box::pin(payment::judge_unchanged(services, attempt, &mut outcome)).await;
+    }
     let mut sequel = None;
     if let Some(committed) = &committed {
         let (record, report) = (&committed.tree.record, report.as_ref());

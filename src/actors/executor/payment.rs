@@ -11,7 +11,7 @@ use crate::domain::grounds::Grounds;
 use crate::domain::reason::ReasonCode;
 use crate::domain::run::Attempt;
 use crate::domain::work::payment::{self, FailedCheck, Payment, Refusal, Setback};
-use crate::store::ops::{find_failed_step, find_settings, task_history};
+use crate::store::ops::{Outcome, find_failed_step, find_settings, task_history};
 
 /// Marks the ending as final if an agent has failed its check, and another run would be wasted.
 pub(super) async fn judge(services: &Services, attempt: &Attempt, ending: &mut Ending) {
@@ -52,6 +52,38 @@ pub(super) async fn judge(services: &Services, attempt: &Attempt, ending: &mut E
     if let Payment::Refused(refusal) = payment::decide(Setback::Check(failed_check)) {
         grounds.is_final = true;
         grounds.is_hopeless = refusal == Refusal::CheckDoesNotStart;
+        ending.reason.set_grounds(&grounds);
+    }
+}
+
+/// Ends the retries of a task that asks for it, if an attempt that has changed no file has failed.
+pub(super) async fn judge_unchanged(services: &Services, attempt: &Attempt, outcome: &mut Outcome) {
+    let is_counted = match &*outcome {
+        Outcome::Ended(Ending { reason, .. }) => {
+            [ReasonCode::EXIT_NONZERO, ReasonCode::CONTRACT_UNMET].contains(&reason.code)
+                && reason.grounds().outage.is_none()
+        }
+        other => matches!(other, Outcome::Silent { .. }),
+    };
+    if !is_counted {
+        return;
+    }
+    let Some(stored) = services.read(|| find_settings(attempt.task_id.clone())).await else {
+        return;
+    };
+    let Ok(settings) = stored.settings else { return };
+    let setback = Setback::NoChange {
+        failures: stored.failures.unsigned_abs() + 1,
+        is_told_to_stop: settings.options().stop_unchanged,
+    };
+    if payment::decide(setback) == Payment::Attempt {
+        return;
+    }
+    if let Outcome::Silent { exit_code } = *outcome {
+        *outcome = Outcome::Ended(Ending::after_silence(settings.idle_timeout, exit_code));
+    }
+    if let Outcome::Ended(ending) = outcome {
+        let grounds = Grounds { is_final: true, is_unchanged: true, ..ending.reason.grounds() };
         ending.reason.set_grounds(&grounds);
     }
 }

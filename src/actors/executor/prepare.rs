@@ -92,7 +92,7 @@ pub(super) async fn set_up(
         Box::pin(bounds::admit(services, &task, &settings)).await?;
     }
     let worktree = worktrees::open(services, &task, &mut settings).await?;
-    let briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {
+    let mut briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {
         true => brief(services, &task, &mut settings).await?,
         false if settings.agent.is_some() => {
             let why = format!("the kind {} has no format on this worker", task.action_kind);
@@ -100,6 +100,7 @@ pub(super) async fn set_up(
         }
         false => Briefing::default(),
     };
+    briefing.news = worktree.as_ref().and_then(|tree| tree.news.clone());
     let invocation = match &settings.studio {
         Some(run) => {
             link_invocation(&state, &task, run).await;

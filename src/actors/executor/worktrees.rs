@@ -35,8 +35,8 @@ use crate::store::ops::{
 };
 use crate::store::{LARGE_BYTES, Lane, StoreError};
 use crate::worktree::{
-    EXIT_NO_SPACE, Objects, OriginError, Record, Request, Start, Tree, WorktreeError, find_origin,
-    is_no_space,
+    CatchUp, EXIT_NO_SPACE, Objects, OriginError, Record, Request, Start, Tree, WorktreeError,
+    find_origin, is_no_space,
 };
 
 /// How often trees are checked for tasks that ended while they were waiting.
@@ -136,6 +136,8 @@ pub(crate) async fn open(
             sent_from: clone.map(|clone| clone.source),
             base_tip,
         },
+        catch_up: catch_up_of(settings).filter(|_| candidate.is_none()),
+        has_base_task: settings.base_task().is_some(),
         session,
         candidate,
         host: host_name(),
@@ -157,7 +159,20 @@ pub(crate) async fn open(
     };
     store(services, &mut tree, None).await;
     let submitted_in = settings.cwd.replace(tree.directory().to_string_lossy().into_owned());
-    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in, checks }))
+    let news = tree.record.news.take();
+    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in, checks, news }))
+}
+
+/// The code that a turn takes in before it starts. A repair has its own merge.
+fn catch_up_of(settings: &TaskSettings) -> Option<CatchUp> {
+    let options = settings.options();
+    if options.repair.is_some() {
+        None
+    } else if options.stack {
+        Some(CatchUp::Stack)
+    } else {
+        options.update_base.then_some(CatchUp::Base)
+    }
 }
 
 /// The repository and the base, as the submit found them or else as they are now. Nothing for an agent outside a repository.

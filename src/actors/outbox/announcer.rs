@@ -111,10 +111,15 @@ impl Announcer<'_> {
     async fn catch_up(&self) -> Result<Option<Drained>, Error> {
         let Announcer { services, receiver, queue } = *self;
         // Read first, so that the report does not overtake the failure or the closed account that ended the period.
-        let period = match receiver.wants(NotifyOn::Drained) {
-            true => queue.read(drained(services.current_offer(), services.clock.now())).await?,
-            false => None,
-        };
+        let read = || queue.read(drained(services.current_offer(), services.clock.now()));
+        let mut period = None;
+        if receiver.wants(NotifyOn::Drained) && read().await?.is_some() {
+            // The last merge may have made way for a stacked task.
+            if Box::pin(queue.tend_stacks()).await? {
+                services.due.wake();
+            }
+            period = read().await?;
+        }
         if receiver.wants(NotifyOn::Account) {
             for name in queue.read(changed_limits()).await? {
                 self.store(News::Limit(name)).await?;

@@ -7,13 +7,15 @@ use std::path::PathBuf;
 
 use std::time::Duration;
 
-use leasehold::NewTask;
 use leasehold::client::NewBatch;
 use leasehold::domain::notation;
 use leasehold::internal::Sort;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
+use leasehold::{NewTask, Spec};
 
+use super::settings::SettingsOptions;
 use super::sizes::advise_python;
+use super::worktree::stacked;
 use crate::cli::input::rows::{MAX_COLUMNS, at_least};
 use crate::cli::input::source::Source;
 use crate::cli::output::failure::{self, Failure};
@@ -41,6 +43,11 @@ pub(crate) struct BatchOptions {
     /// As --append, but a row is known by this column alone
     #[arg(long, value_name = "COLUMN", requires = "name", conflicts_with = "key", help_heading = HEADING)]
     pub(crate) append_by: Option<String>,
+    /// Start each task when the one before is merged
+    ///
+    /// Implies --stack. With --append, the order is that of today's rows. While a task needs you, the later ones wait.
+    #[arg(long, help_heading = HEADING)]
+    pub(crate) in_order: bool,
     /// Run at most N tasks of the batch at once
     #[arg(long, value_name = "N", help_heading = HEADING, value_parser = count)]
     max_parallel: Option<u32>,
@@ -84,6 +91,7 @@ impl BatchOptions {
             (Some(_), _) => ("--max-parallel", "to cap separate tasks, use --uses LIMIT"),
             (_, Some(_)) => ("--halt-after", "to retry one task, use --max-failures"),
             _ if self.stagger.is_some() => ("--stagger", "to delay one task, use --after"),
+            _ if self.in_order => ("--in-order", "to order two tasks, use --stack --after-task"),
             _ if self.appends() => ("--append", "to queue one task only once, use --key"),
             _ => return Ok(()),
         };
@@ -144,13 +152,20 @@ impl BatchOptions {
         Ok(tables.try_fold(first, Parameters::times)?)
     }
 
+    /// The fields for the template of the batch.
+    pub(crate) fn template_spec(&self, settings: &SettingsOptions) -> Result<Spec, Failure> {
+        let spec = settings.template_spec()?;
+        if self.in_order { stacked(spec, "--in-order") } else { Ok(spec) }
+    }
+
     fn limited(&self, batch: NewBatch) -> NewBatch {
+        let batch = if self.in_order { batch.in_order() } else { batch };
         batch.max_parallel(self.max_parallel).halt_after(self.halt_after).stagger(self.stagger)
     }
 
     /// Gives the advice that depends on how many tasks of the batch start together.
     pub(crate) fn advise(&self, batch: &NewBatch) {
-        if self.max_parallel == Some(1) {
+        if self.max_parallel == Some(1) || self.in_order {
             return;
         }
         advise_python(batch);

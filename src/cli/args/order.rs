@@ -1,9 +1,14 @@
 //! What a task waits for besides a worker: a resume, other tasks, and limits.
 
+use leasehold::client::{Found, ResultState};
+use leasehold::domain::describe::quoted;
+use leasehold::domain::worktree;
+use leasehold::preview::checkout_of;
+use leasehold::types::TaskSettings;
 use leasehold::{NewTask, Queue};
 
 use super::{limits, tasks};
-use crate::cli::output::failure::Failure;
+use crate::cli::output::failure::{self, Failure};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct OrderOptions {
@@ -52,8 +57,51 @@ impl OrderOptions {
         {
             tasks::lookup(queue, word).await?;
         }
+        if let Some(warning) = self.missing_code(&task.settings, queue).await? {
+            failure::warn(&warning);
+        }
         limits::make_missing(queue, std::slice::from_ref(&task)).await?;
         Ok(self.linked(task))
+    }
+
+    /// Warns if an agent waits for work that it will not see.
+    async fn missing_code(
+        &self,
+        settings: &TaskSettings,
+        queue: &Queue,
+    ) -> Result<Option<String>, Failure> {
+        let tree = settings.worktree.as_ref();
+        let builds_on_others =
+            settings.options().stack || tree.is_some_and(|tree| tree.base_task.is_some());
+        if settings.agent.is_none() || builds_on_others {
+            return Ok(None);
+        }
+        let root = |settings: &TaskSettings| Some(checkout_of(settings.cwd.as_ref()?.as_ref())?.0);
+        for word in &self.after_task {
+            let first = word.replace("{index}", "1");
+            let awaited = match queue.lookup(&first).await {
+                Ok(Found::Task(task)) => *task,
+                // A batch has no branch to start from, and submit reports a name that is not found.
+                _ => continue,
+            };
+            if awaited.execution_target.as_deref() != Some(worktree::TARGET)
+                || root(&queue.stored_task(&awaited).await?.settings) != root(settings)
+            {
+                continue;
+            }
+            // The user may have named its branch with --base.
+            let is_missing = !awaited.has_ended()
+                || tree.is_none_or(|tree| tree.base.is_none())
+                    && (queue.task_result(&awaited.id).await?)
+                        .is_some_and(|result| result.state != ResultState::Taken);
+            if is_missing {
+                return Ok(Some(format!(
+                    "the agent will not see the changes of {word}; to build on them, cancel it and use --base-task {}, or add --stack",
+                    quoted(word)
+                )));
+            }
+        }
+        Ok(None)
     }
 }
 

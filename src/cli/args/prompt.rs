@@ -28,6 +28,10 @@ fn is_text_with_hyphen(word: &str) -> bool {
 }
 
 impl PromptArgument {
+    pub(crate) fn of(text: &str) -> PromptArgument {
+        PromptArgument { prompt: Some(text.into()) }
+    }
+
     /// Splits arguments into a prompt and the agent's flags, for a verb that takes them in the place of a command.
     pub(crate) fn split(words: &[String]) -> Result<(PromptArgument, &[String]), Failure> {
         let is_prompt =

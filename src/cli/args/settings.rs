@@ -411,6 +411,10 @@ struct RetryOptions {
     /// shutdown of the worker and a lack of resources do not count as failures.
     #[arg(long, value_name = "N")]
     max_failures: Option<u32>,
+    /// Give up when a further attempt fails without changing a file of its worktree
+    #[arg(long)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    stop_unchanged: bool,
     /// Run this command in further attempts and in `retry --resume`, to resume the work of the first. Give one quoted command line
     ///
     /// In both commands {id} is the id of the task, {attempt} the number of the attempt, and {session} the session that an

@@ -16,7 +16,7 @@ pub(crate) struct WorktreeOptions {
     #[arg(long)]
     worktree: bool,
     /// Run in the directory itself, without a worktree
-    #[arg(long, conflicts_with_all = ["worktree", "base", "base_task", "setup", "merge"])]
+    #[arg(long, conflicts_with_all = ["worktree", "base", "base_task", "setup", "merge", "stack"])]
     in_place: bool,
     /// Start the worktree from this branch, tag or commit [default: HEAD]
     #[arg(long, value_name = "REF", conflicts_with = "base_task")]
@@ -46,6 +46,15 @@ pub(crate) struct WorktreeOptions {
     /// Do not squash, whatever .leasehold.toml says
     #[arg(long, conflicts_with = "squash")]
     no_squash: bool,
+    /// Start from the newest code, and merge the result
+    ///
+    /// Each turn starts from the base's tip together with leasehold-merged/BASE, as they are when it starts. Pending merges finish
+    /// first, and --after-task waits for that task's merge. Implies --merge and --squash.
+    #[arg(long, conflicts_with_all = ["no_merge", "no_squash"])]
+    stack: bool,
+    /// Do not stack, whatever .leasehold.toml says
+    #[arg(long, conflicts_with = "stack")]
+    no_stack: bool,
 }
 
 #[derive(Debug, clap::Args)]
@@ -71,6 +80,7 @@ impl WorktreeOptions {
     pub(crate) fn is_requested(&self) -> bool {
         self.worktree
             || self.merging.merge
+            || self.stack
             || self.base.is_some()
             || self.base_task.is_some()
             || self.setup.is_some()
@@ -82,10 +92,28 @@ impl WorktreeOptions {
         spec.no_prepare = self.no_prepare.then_some(true);
         spec.merge = self.merging.read();
         spec.squash = (self.squash || self.no_squash).then_some(self.squash);
+        spec.stack = (self.stack || self.no_stack).then_some(self.stack);
         spec.base.clone_from(&self.base);
         spec.base_task.clone_from(&self.base_task);
         let setup = self.setup.clone().map(|line| shell.command_line(&[line]));
         spec.setup = setup.transpose()?.map(Words::Many);
         Ok(())
     }
+}
+
+/// Stacks a task for a flag or a verb that implies it.
+pub(crate) fn stacked(mut spec: Spec, cause: &str) -> Result<Spec, Failure> {
+    let contrary = [
+        ("--no-stack", spec.stack == Some(false)),
+        ("--no-merge", spec.merge == Some(false)),
+        ("--no-squash", spec.squash == Some(false)),
+        ("--in-place", spec.in_place == Some(true)),
+    ];
+    if let Some((flag, _)) = contrary.into_iter().find(|(_, is_given)| *is_given) {
+        return Err(Failure::WrongWord(format!(
+            "{cause} merges each result as one commit, which the next one builds on: leave out {flag}"
+        )));
+    }
+    spec.stack = Some(true);
+    Ok(spec)
 }

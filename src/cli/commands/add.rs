@@ -1,6 +1,6 @@
 //! `leasehold add`.
 
-mod append;
+pub(super) mod append;
 
 use std::process::ExitCode;
 
@@ -79,7 +79,7 @@ fn with_optional_command(arg: clap::Arg) -> clap::Arg {
 pub(crate) struct QueueOptions {
     /// An idempotency key: a repeated call prints the id of the existing task
     #[arg(long, value_name = "K")]
-    key: Option<String>,
+    pub(super) key: Option<String>,
     /// Wait for the task, and exit with its exit code
     #[arg(long, short)]
     pub(crate) wait: bool,
@@ -94,7 +94,7 @@ pub(crate) struct QueueOptions {
     #[command(flatten)]
     pub(crate) state: StateOption,
     #[command(flatten)]
-    locks: LockOption,
+    pub(super) locks: LockOption,
     #[command(flatten)]
     pub(crate) batch: BatchOptions,
 }
@@ -163,7 +163,8 @@ impl Add {
         }
         let from_stdin = self.from.as_deref().is_some_and(is_stdin);
         options.check_stdin(&[("--from", from_stdin), ("--stdin", settings.reads_stdin())])?;
-        let (_, mut task) = self.command.task(settings.template_spec()?, &self.queueing.state)?;
+        let (_, mut task) =
+            self.command.task(options.template_spec(settings)?, &self.queueing.state)?;
         let admission = Admission::new(store, allow.list()?, options.dry_run)?;
         if !admission.is_private() && !options.dry_run {
             ProjectFile::set_up_clones(&mut task.settings, &self.queueing.state, &settings.shell);
@@ -225,9 +226,7 @@ impl QueueOptions {
             say_check_and_merge(&batch.template.settings);
             return Ok(ExitCode::SUCCESS);
         }
-        let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
-        batch.template = self.order.ordered(batch.template, &queue).await?;
-        limits::make_missing(&queue, &limited).await?;
+        let queue = self.open_for(url, config, &mut batch, &limited).await?;
         if self.batch.appends() {
             return self.append(queue, batch, &labels).await;
         }
@@ -257,6 +256,20 @@ impl QueueOptions {
             say_why_batch_waits(&queue, first, name).await;
         }
         self.finish(queue, &id).await
+    }
+
+    /// Opens the store, creates the limits that a batch uses, and adds what its tasks wait for.
+    pub(super) async fn open_for(
+        &self,
+        url: &StoreUrl,
+        config: Config,
+        batch: &mut NewBatch,
+        limited: &[NewTask],
+    ) -> Result<Queue, Failure> {
+        let queue = connect(url, Mode::Write, config, self.locks.if_usable(&self.state))?;
+        batch.template = self.order.ordered(batch.template.clone(), &queue).await?;
+        limits::make_missing(&queue, limited).await?;
+        Ok(queue)
     }
 
     /// Prints the warnings about the sizes and the starts of a stored batch.

@@ -14,7 +14,7 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
 use leasehold::domain::status::Status;
-use leasehold::internal::{set_project_check, set_use_reserve};
+use leasehold::internal::{set_project_check, set_use_reserve, take_in_base};
 use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Selection, Spec};
 
@@ -35,7 +35,9 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
 use crate::cli::args::worktree::MergeFlags;
 use crate::cli::args::{agent_kinds, environment, selection, tasks};
-use crate::cli::config::project::{ProjectFile, note_if_not_isolated, without_placeholders};
+use crate::cli::config::project::{
+    Merging, ProjectFile, note_if_not_isolated, without_placeholders,
+};
 use crate::cli::config::{self, Kind};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -47,7 +49,7 @@ Examples:
   leasehold agent claude --name login --check 'make test' 'Fix the login'
   leasehold agent claude -f 'Document the build'
   leasehold agent codex --access read --wait @review.md
-  leasehold agent codex --name todo --append --each todo.txt '{line}'
+  leasehold agent codex --each file=a.py,b.py 'Add types to {file}'
   leasehold agent claude 'Update the docs' -- --max-turns 20";
 
 const REPLY_EXAMPLES: &str = "\
@@ -105,6 +107,11 @@ pub(crate) struct Reply {
     isolation: IsolationOptions,
     #[command(flatten)]
     merging: MergeFlags,
+    /// Merge the new commits of the base branch first
+    ///
+    /// The agent is told what has changed, and resolves any conflict. A reply to stacked work always does this.
+    #[arg(long)]
+    update_base: bool,
     #[command(flatten)]
     shell: ShellOption,
     /// A name for the reply [default: that of the task]
@@ -133,12 +140,12 @@ pub(crate) struct Reply {
 }
 
 #[derive(Debug, clap::Args)]
-struct Options {
+pub(super) struct Options {
     #[command(flatten)]
-    agent: AgentOptions,
+    pub(super) agent: AgentOptions,
     /// More flags for the agent, after --
     #[arg(last = true, value_name = "FLAG")]
-    words: Vec<String>,
+    pub(super) words: Vec<String>,
 }
 
 pub(super) fn with_agent_defaults(arg: Arg) -> Arg {
@@ -195,38 +202,54 @@ impl Request<'_> {
         state: &StateOption,
         batch: &BatchOptions,
     ) -> Result<(StoreUrl, NewTask), Failure> {
-        let mut spec = if batch.has_each() {
+        let spec = if batch.has_each() {
             batch.check_stdin(&[
                 ("the prompt", self.prompt.reads_stdin()),
                 ("--stdin", self.settings.reads_stdin()),
             ])?;
-            self.settings.template_spec()?
+            batch.template_spec(self.settings)?
         } else {
             batch.check_single("--each")?;
             self.settings.spec()?
         };
+        self.task_of(spec, batch.has_each(), store, state, batch.dry_run)
+    }
+
+    /// As [`Request::task`], from the fields that the flags have set.
+    pub(super) fn task_of(
+        &self,
+        mut spec: Spec,
+        is_template: bool,
+        store: &StoreOption,
+        state: &StateOption,
+        is_dry_run: bool,
+    ) -> Result<(StoreUrl, NewTask), Failure> {
         add_options(&mut spec, self.options, self.flags);
         spec.cwd = spec.cwd.map_or_else(this_directory, |given| Ok(Some(given)))?;
         spec.needs = Some(Words::Many(self.needs.to_vec()));
         (spec.agent, spec.prompt) = (Some(self.kind.name.clone()), Some(self.prompt.read()?));
         if self.settings.directory_template().is_none() {
-            add_defaults(&mut spec, state, &self.settings.shell, batch.has_each())?;
+            add_defaults(&mut spec, state, &self.settings.shell, is_template)?;
         }
         let mut task = NewTask::try_from(spec)?;
         note_if_not_isolated(&task.settings, state);
         (task.settings.shell, task.settings.permitted) =
-            (shell(), is_own(&store.address()?.0) && !batch.has_each());
+            (shell(), is_own(&store.address()?.0) && !is_template);
         agent_kinds::check(&task).map_err(Failure::Refused)?;
-        let url = if batch.dry_run { store.address()?.0 } else { store.url_for_writing()? };
+        let url = if is_dry_run { store.address()?.0 } else { store.url_for_writing()? };
         task.settings.permitted = is_own(&url);
-        if !batch.has_each() {
+        if !is_template {
             self.check_program(task.settings.permitted, &task.settings)?;
         }
         Ok((url, task))
     }
 
     /// On a shared store, the agent may be installed only on the workers.
-    fn check_program(&self, is_own: bool, settings: &TaskSettings) -> Result<(), Failure> {
+    pub(super) fn check_program(
+        &self,
+        is_own: bool,
+        settings: &TaskSettings,
+    ) -> Result<(), Failure> {
         if is_own { check(&self.kind.command[0], settings) } else { Ok(()) }
     }
 }
@@ -282,7 +305,9 @@ pub(super) fn add_defaults(
         set_project_check(spec, file.check.map(literal));
     }
     spec.setup = spec.setup.take().or(file.setup.filter(|_| !is_in_place).map(literal));
-    spec.merge = spec.merge.or(file.merge.filter(|_| !is_in_place));
+    if !is_in_place {
+        Merging { merge: file.merge.is_some(), stack: file.stack.is_some() }.add_to(spec);
+    }
     spec.squash = spec.squash.or(file.squash.filter(|_| !is_in_place));
     spec.network =
         spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
@@ -430,6 +455,12 @@ impl Reply {
         changes.merge = self.merging.read();
         self.isolation.add_to(&mut changes);
         changes.apply(&mut task.settings, SystemClock.now(), &TimeZone::system())?;
+        if self.update_base && !take_in_base(&mut task.settings) {
+            return Err(Failure::Refused(format!(
+                "--update-base updates a worktree, and {} has none",
+                self.task
+            )));
+        }
         set_use_reserve(&mut task.settings, self.reserve.read()?);
         agent_kinds::check(&task).map_err(Failure::Refused)?;
         let mut warnings = warnings(&task);

@@ -3,12 +3,14 @@
 use std::process::ExitCode;
 
 use clap::Command;
+use leasehold::Queue;
 use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::{parallel, service};
+use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::worker::WorkerOptions;
 use crate::cli::carry_over::{self, GivenOptions};
@@ -108,6 +110,33 @@ impl Restart {
         words.retain(|word| !word.eq_ignore_ascii_case("--reset"));
         restart(&place, store, command, self.reset, GivenOptions::read(command, words)?)
     }
+}
+
+/// Starts a worker with these options of its directories, unless one is running or about to.
+pub(super) async fn start_if_none(
+    queue: &Queue,
+    store: &StoreOption,
+    state: &StateOption,
+    locks: &LockOption,
+    command: impl FnOnce() -> Result<Command, Failure>,
+) -> Result<(), Failure> {
+    let place = Place::of(queue.url(), state)?;
+    let is_running = match place.worker()? {
+        Some(_) => !place.is_stopping(),
+        None => !queue.live_workers().await?.is_empty(),
+    };
+    if is_running {
+        return Ok(());
+    }
+    let state_dir = state.is_given().then(|| state.directory()).transpose()?;
+    let directories = [("--state-dir", state_dir), ("--lock-dir", locks.named()?)];
+    let options = directories
+        .into_iter()
+        .filter_map(|(flag, directory)| Some(format!("{flag}={}", directory?.display())));
+    let command = command()?;
+    // A service has its own options, and refuses others.
+    let options = if service::serves(store)? { Vec::new() } else { options.collect() };
+    restart(&place, store, &command, false, GivenOptions::read(&command, options)?).map(drop)
 }
 
 fn restart(

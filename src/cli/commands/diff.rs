@@ -48,7 +48,7 @@ const MIN_GRAPH: usize = 10;
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Diff {
     /// The task: its id, a prefix of its id, or its name
-    #[arg(value_name = "TASK", required_unless_present_any = ["merged", "description"])]
+    #[arg(value_name = "TASK", required_unless_present_any = ["merged", "description", "verify"])]
     task: Option<String>,
     /// Show the merged branch: its commits, its check and its whole diff
     ///
@@ -58,6 +58,9 @@ pub(crate) struct Diff {
     /// Print a description of the merged branch for a pull request, in Markdown
     #[arg(long, conflicts_with_all = ["stat", "name_only", "json", "last_turn", "mark_reviewed"])]
     description: bool,
+    /// Fail, and show nothing, if the merged branch conflicts with its base or holds discarded work
+    #[arg(long, conflicts_with_all = ["last_turn", "mark_reviewed"])]
+    verify: bool,
     /// Show only the changes since your last reply
     #[arg(long, conflicts_with = "merged")]
     last_turn: bool,
@@ -102,7 +105,8 @@ impl Diff {
         };
         let word = self.task.as_deref().unwrap_or_default();
         let is_branch = word.starts_with(MERGED_PREFIX) && !self.last_turn && !self.mark_reviewed;
-        if self.merged || self.description || is_branch && queue.find(word).await.is_err() {
+        let is_merged = self.merged || self.description || self.verify;
+        if is_merged || is_branch && queue.find(word).await.is_err() {
             return self.run_merged(&queue, limit, pager.as_ref()).await;
         }
         let task = tasks::find(&queue, word).await?;

@@ -53,7 +53,7 @@ async fn print(queue: &Queue, id: &str, log: &Log) -> Result<(), Failure> {
     let found = queue.lookup(id).await?;
     tokio::select! {
         printed = log.print_found(queue, &found) => printed,
-        never = wait::report_stalls(queue, &found) => match never {},
+        () = wait::report_stalls(queue, &found) => Ok(()),
         never = report_delays(queue, id), if matches!(found, Found::Task(_)) => match never {},
     }
 }

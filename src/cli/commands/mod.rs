@@ -40,6 +40,7 @@ pub(crate) mod show;
 pub(crate) mod steps;
 pub(crate) mod studio;
 pub(crate) mod submit;
+pub(crate) mod todo;
 pub(crate) mod token;
 pub(crate) mod verify;
 pub(crate) mod wait;

@@ -61,6 +61,8 @@ pub(crate) struct Retry {
     #[arg(long)]
     resume: bool,
     /// Start the worktree from the current tip of its base branch, not from the old commit
+    ///
+    /// A reply, and a task that builds on another, merge the new commits first.
     #[arg(long)]
     update_base: bool,
     /// A new timeout for the new tasks, such as 8h

@@ -5,12 +5,11 @@ pub(super) mod branches;
 mod hosts;
 mod outcome;
 
-use std::convert::Infallible;
 use std::process::ExitCode;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-use leasehold::client::{Found, Selection, Stall, WaitEvent, WaitOptions, Waited};
+use leasehold::client::{Found, Selection, Stall, StuckTask, WaitEvent, WaitOptions, Waited};
 use leasehold::domain::limit::used;
 use leasehold::domain::notation;
 use leasehold::domain::pause::Scope;
@@ -34,6 +33,7 @@ use crate::cli::watch::{Watch, report_outage};
 const MAX_REPORTED: usize = 10;
 const NO_TASKS: &str = "no tasks running or waiting";
 const TIMED_OUT: &str = "the wait timed out, and nothing was cancelled";
+const STUCK: &str = "earlier work needs you, and nothing was cancelled; see `leasehold report`";
 
 const EXAMPLES: &str = "\
 Examples:
@@ -46,7 +46,8 @@ Exit codes:
   the task's own, or 128+N after signal N
   3   the task was cancelled
   4   the task timed out or was skipped
-  5   the outcome is unknown: --timeout passed, or the wait was interrupted";
+  5   the outcome is unknown: --timeout passed, the wait was interrupted,
+      or the task follows work that needs you";
 
 /// Wait until tasks have ended, and exit as they did
 ///
@@ -181,19 +182,26 @@ pub(super) async fn exit_code_at_end(queue: &Queue, id: &str) -> Result<u8, Fail
     }
 }
 
-/// Reports what holds up a task or a batch, such as a pause or a rejected account, but not its end.
-pub(super) async fn report_stalls(queue: &Queue, found: &Found) -> Infallible {
+/// Reports what holds up a task or a batch, such as a pause or a rejected account, but not its end. Returns only if it is stuck.
+pub(super) async fn report_stalls(queue: &Queue, found: &Found) {
     let (options, mut report) = (WaitOptions::default(), reporter());
     let on_event = move |event| {
         if !matches!(event, WaitEvent::Ended(_)) {
             report(event);
         }
     };
-    match found {
-        Found::Task(task) => drop(queue.wait_ids(vec![task.id.clone()], options, on_event).await),
-        Found::Batch(batch) => drop(queue.wait_batch(&batch.id, options, on_event).await),
+    let is_stuck = match found {
+        Found::Task(task) => {
+            let waited = queue.wait_ids(vec![task.id.clone()], options, on_event).await;
+            waited.is_ok_and(|waited| !waited.stuck.is_empty())
+        }
+        Found::Batch(batch) => {
+            queue.wait_batch(&batch.id, options, on_event).await.is_ok_and(|it| !it.has_ended())
+        }
+    };
+    if !is_stuck {
+        std::future::pending().await
     }
-    std::future::pending().await
 }
 
 /// Waits for one part after the other. After the timeout, the remaining parts only report their state.
@@ -276,8 +284,12 @@ async fn conclude(
     if !waited.unfinished.is_empty() {
         return Err(Failure::Unknown(format!("{TIMED_OUT}; {}", advice(only))));
     }
+    say_stuck(&waited.stuck);
     if let Some(obstacle) = first_failure(&waited) {
         return Ok(outcome::exit_code(queue, &obstacle).await);
+    }
+    if !waited.stuck.is_empty() {
+        return Err(Failure::Unknown(STUCK.into()));
     }
     match waited.removed.first() {
         Some(id) if import_code == 0 => {
@@ -285,6 +297,10 @@ async fn conclude(
         }
         _ => Ok(import_code),
     }
+}
+
+fn say_stuck(stuck: &[StuckTask]) {
+    StuckTask::in_words(stuck).iter().for_each(|sentence| failure::say(sentence));
 }
 
 fn reporter() -> impl FnMut(WaitEvent) {

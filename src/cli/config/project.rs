@@ -28,13 +28,42 @@ use crate::cli::output::failure::{self, Failure};
 use crate::view::merges::has_check;
 
 pub(crate) const NAME: &str = ".leasehold.toml";
-const KEYS: [&str; 7] =
-    ["check", "setup", "isolate", "parallel_checks", "network", "merge", "squash"];
+const KEYS: [&str; 9] = [
+    "check",
+    "setup",
+    "isolate",
+    "parallel_checks",
+    "network",
+    "merge",
+    "squash",
+    "stack",
+    "agent",
+];
 
 pub(crate) struct ProjectFile {
     file: File,
     /// How many levels the task's directory is below that of the file.
     depth: usize,
+}
+
+/// What a project's file says about merging results.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Merging {
+    pub merge: bool,
+    pub stack: bool,
+}
+
+impl Merging {
+    /// Fills the fields that a task with a worktree leaves open. Returns whether it has set any.
+    pub(crate) fn add_to(self, spec: &mut Spec) -> bool {
+        let merges = self.merge && spec.merge.is_none();
+        let may_stack =
+            spec.merge != Some(false) && spec.squash != Some(false) && spec.base_task.is_none();
+        let stacks = self.stack && spec.stack.is_none() && may_stack;
+        spec.merge = spec.merge.or(merges.then_some(true));
+        spec.stack = spec.stack.or(stacks.then_some(true));
+        merges || stacks
+    }
 }
 
 impl ProjectFile {
@@ -73,8 +102,8 @@ impl ProjectFile {
         Ok(spec)
     }
 
-    /// Gives a command with a worktree the file's `merge`, `squash` and `isolate`. The others are for agents. Only `merge` runs
-    /// something, and so needs approval.
+    /// Gives a command with a worktree the file's `merge`, `stack`, `squash` and `isolate`. The others are for agents. Only
+    /// merging runs something, and so needs approval.
     pub(crate) fn add_merge(
         spec: &mut Spec,
         state_dir: impl FnOnce() -> Result<PathBuf, Failure>,
@@ -86,15 +115,18 @@ impl ProjectFile {
         if has_worktree
             && spec.merge.is_none()
             && let Some(project) = ProjectFile::find(spec.cwd.as_deref().unwrap_or(".").as_ref())?
-            && project.merges()?
+            && project.merging()?.add_to(spec)
         {
             project.require_approval(&state_dir()?)?;
-            spec.merge = Some(true);
         }
-        if (has_worktree || spec.merge == Some(true))
+        let merges = spec.merge == Some(true) || spec.stack == Some(true);
+        if (has_worktree || merges)
             && let Ok(Some(project)) =
                 ProjectFile::find(spec.cwd.as_deref().unwrap_or(".").as_ref())
         {
+            if merges {
+                project.merging().unwrap_or_default().add_to(spec);
+            }
             spec.squash = spec.squash.or(project.is_on("squash")?.then_some(true));
             let has_check =
                 spec.check.is_some() || spec.contract.as_ref().is_some_and(|it| it.check.is_some());
@@ -144,8 +176,21 @@ impl ProjectFile {
         })
     }
 
-    pub(crate) fn merges(&self) -> Result<bool, Failure> {
-        self.is_on("merge")
+    pub(crate) fn merging(&self) -> Result<Merging, Failure> {
+        let stack = self.is_on("stack")?;
+        for key in ["merge", "squash"] {
+            if stack && self.file.get(&[key]).is_some() && !self.is_on(key)? {
+                return Err(self
+                    .file
+                    .error(&[key], format!("stack needs {key}: remove one of them")));
+            }
+        }
+        Ok(Merging { merge: self.is_on("merge")?, stack })
+    }
+
+    /// The agent that `todo` uses.
+    pub(crate) fn agent(&self) -> Result<Option<String>, Failure> {
+        self.value("agent", "the name of an agent")
     }
 
     fn is_on(&self, key: &str) -> Result<bool, Failure> {
@@ -186,7 +231,7 @@ impl ProjectFile {
         spec.isolate = self.isolation()?;
         spec.parallel_checks =
             self.value::<NonZeroU32>("parallel_checks", "a number from 1")?.map(NonZeroU32::get);
-        spec.merge = self.merges()?.then_some(true);
+        self.merging()?.add_to(&mut spec);
         spec.squash = self.is_on("squash")?.then_some(true);
         Ok(spec)
     }

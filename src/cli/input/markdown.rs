@@ -7,7 +7,7 @@ use super::front_matter::front_matter;
 use super::rows::{LINE, Rows, check_count};
 
 /// The text after the marker of a list item.
-fn item(line: &str) -> Option<&str> {
+pub(super) fn item(line: &str) -> Option<&str> {
     if has_box(line) {
         return line[3..].contains(char::is_alphanumeric).then_some(line);
     }
@@ -18,12 +18,12 @@ fn item(line: &str) -> Option<&str> {
     text.contains(char::is_alphanumeric).then_some(text)
 }
 
-fn has_box(text: &str) -> bool {
+pub(super) fn has_box(text: &str) -> bool {
     ["[ ] ", "[x] ", "[X] "].iter().any(|mark| text.starts_with(mark))
 }
 
 /// Also an item that is cancelled or struck through.
-fn is_ticked(line: &str) -> bool {
+pub(super) fn is_ticked(line: &str) -> bool {
     item(line.trim_start()).is_some_and(|text| {
         let is_struck = text.trim_start_matches("[ ] ").starts_with("~~") && text.ends_with("~~");
         // `[x](…)` is a link.
@@ -52,48 +52,116 @@ fn with_code(text: &str) -> impl Iterator<Item = (&str, bool)> {
     })
 }
 
-/// Returns `None` for plain lines. A checklist in a Markdown file always counts. A checklist in another file, and a list
-/// without boxes in a Markdown file, count if the file has little else.
-pub(super) fn of_list(whole: &str, file: &str) -> Option<Result<Rows, String>> {
-    let filled = |text: &str| text.lines().filter(|line| !line.trim().is_empty()).count();
-    let (head, text) = whole.split_at(front_matter(whole).len());
-    let prose = || with_code(text).filter(|(_, is_code)| !is_code).map(|(line, _)| line);
-    let is_checklist = prose().any(|line| item(line.trim_start()).is_some_and(has_box));
+/// The lines outside code blocks.
+pub(super) fn prose(text: &str) -> impl Iterator<Item = &str> {
+    with_code(text).filter(|(_, is_code)| !is_code).map(|(line, _)| line)
+}
+
+pub(super) fn is_markdown(file: &str) -> bool {
     let file = file.to_lowercase();
-    let is_markdown = file.ends_with(".md") || file.ends_with(".markdown");
-    (is_checklist || is_markdown).then_some(())?;
+    file.ends_with(".md") || file.ends_with(".markdown")
+}
+
+fn filled(text: &str) -> usize {
+    text.lines().filter(|line| !line.trim().is_empty()).count()
+}
+
+/// An item with the lines that belong to it.
+pub(super) struct Item {
+    pub text: String,
+    pub is_ticked: bool,
+    /// Whether only blank lines and comments separate it from the item above.
+    pub is_adjacent: bool,
+    /// Whether it stands below a heading such as `Done`.
+    pub is_filed: bool,
+}
+
+pub(super) struct List {
+    pub items: Vec<Item>,
+    /// How many lines of prose are not indented.
+    plain: usize,
+    /// How many lines belong to no open item.
+    skipped: usize,
+}
+
+/// Which indented items stand alone.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Nesting {
+    /// An open box that is not below an open item, as `--each` reads it.
+    OpenBoxCounts,
+    /// Those that are below no item.
+    TickCovers,
+}
+
+/// Returns `None` if the text has no items.
+pub(super) fn scan(whole: &str, nesting: Nesting) -> Option<List> {
+    let (head, text) = whole.split_at(front_matter(whole).len());
     let indent_of = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
-    let indent = prose().filter(|line| item(line.trim_start()).is_some()).map(indent_of).min()?;
-    let (mut items, mut plain, mut skipped) = (Vec::<String>::new(), 0, filled(head));
-    let (mut is_open, mut follows_blank, mut is_comment) = (false, false, false);
-    let (mut item_indent, mut ticked) = (indent, 0);
+    let mut item_indent =
+        prose(text).filter(|line| item(line.trim_start()).is_some()).map(indent_of).min()?;
+    let mut list = List { items: Vec::new(), plain: 0, skipped: filled(head) };
+    // Whether the line belongs to the last item.
+    let mut is_within = false;
+    // The level of the heading for finished work that the line is below.
+    let mut filed_level = None;
+    let mut follows_blank = false;
+    let mut is_comment = false;
     for (line, is_code) in with_code(text) {
         let (start, depth) = (line.trim_start(), indent_of(line));
         is_comment |= !is_code && start.starts_with("<!--");
         let is_inner = is_code || line.is_empty() || depth > item_indent;
-        // An open box counts also below a ticked one.
-        let is_item = |text: &str| !is_inner || !is_code && !is_open && text.starts_with("[ ]");
+        let is_open = is_within && list.items.last().is_some_and(|last| !last.is_ticked);
+        let stands_alone = |text: &str| match nesting {
+            Nesting::OpenBoxCounts => !is_open && text.starts_with("[ ]"),
+            // Four spaces would begin a code block.
+            Nesting::TickCovers => !is_within && (depth < 4 || has_box(text)),
+        };
         if is_comment {
-            skipped += 1;
-        } else if item(start).is_some_and(is_item) {
-            (is_open, item_indent) = (!is_ticked(line), depth);
-            ticked += usize::from(!is_open);
-            items.extend(is_open.then(|| start.into()));
+            list.skipped += 1;
+        } else if item(start).is_some_and(|text| !is_inner || !is_code && stands_alone(text)) {
+            let text = start.into();
+            let is_filed = filed_level.is_some();
+            list.items.push(Item {
+                text,
+                is_ticked: is_ticked(line),
+                is_adjacent: is_within,
+                is_filed,
+            });
+            is_within = true;
+            item_indent = depth;
         } else {
             let is_heading = line.starts_with('#') && line.trim_start_matches('#').starts_with(' ');
+            let level = line.len() - line.trim_start_matches('#').len();
+            if is_heading && !is_code && filed_level.is_none_or(|filed| level <= filed) {
+                let title = line.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
+                filed_level = ["done", "completed", "finished"].contains(&&*title).then_some(level);
+            }
             let is_prose = !is_heading && line.contains(char::is_alphanumeric);
-            plain += usize::from(!is_inner && is_prose);
-            is_open &= is_inner || is_prose && !follows_blank;
-            match items.last_mut().filter(|_| is_open) {
-                Some(last) => last.extend(["\n", line]),
-                None => skipped += usize::from(!line.is_empty()),
+            list.plain += usize::from(!is_inner && is_prose);
+            is_within &= is_inner || is_prose && !follows_blank;
+            list.skipped += usize::from(!(line.is_empty() || is_within && is_open));
+            if let Some(last) = list.items.last_mut().filter(|_| is_within) {
+                last.text.extend(["\n", line]);
             }
         }
         is_comment &= !line.contains("-->");
         follows_blank = line.is_empty();
     }
-    let all = items.len() + ticked;
-    let values: Vec<String> = items.iter().map(|text| text.trim_end().into()).collect();
+    list.items.iter_mut().for_each(|item| item.text.truncate(item.text.trim_end().len()));
+    Some(list)
+}
+
+/// Returns `None` for plain lines. A checklist in a Markdown file always counts. A checklist in another file, and a list
+/// without boxes in a Markdown file, count if the file has little else.
+pub(super) fn of_list(whole: &str, file: &str) -> Option<Result<Rows, String>> {
+    let mut lines = prose(&whole[front_matter(whole).len()..]);
+    let is_checklist = lines.any(|line| item(line.trim_start()).is_some_and(has_box));
+    let is_markdown = is_markdown(file);
+    (is_checklist || is_markdown).then_some(())?;
+    let List { items, plain, skipped } = scan(whole, Nesting::OpenBoxCounts)?;
+    let all = items.len();
+    let values = Vec::from_iter(items.into_iter().filter(|it| !it.is_ticked).map(|it| it.text));
+    let ticked = all - values.len();
     let note = format!(
         "read as a list with {}, without {} and {}; write lines: before the file for one task per line",
         plural(values.len(), "open item"),

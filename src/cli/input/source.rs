@@ -194,7 +194,7 @@ impl<'a> Source<'a> {
 }
 
 /// Text from a chat or a README often keeps its code fence. The lines keep their numbers.
-fn unfenced(text: &str) -> &str {
+pub(super) fn unfenced(text: &str) -> &str {
     let between = |fence: &str| text.strip_prefix(fence)?.trim_end().strip_suffix(fence);
     // With further tildes, the text begins and ends with different blocks.
     let tildes = between("~~~").map(|it| it.trim_end_matches('~'));

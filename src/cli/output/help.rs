@@ -7,21 +7,21 @@ use clap::{Arg, ArgAction, Command};
 const FIRST: &str = "\
 leasehold runs coding agents and other long jobs, and loses none of them.
 
+  leasehold todo                             let an agent work through TODO.md
   leasehold agent claude 'Fix the tests'     queue a prompt for a coding agent
   leasehold add --name train -- ./train.sh   queue a command in this directory
   leasehold start                            run the tasks in the background
-  leasehold log -f train                     follow the output of a task
   leasehold                                  overview; --watch keeps it live
 
 Queue and run                          Review
   init      set up a project             open     the dashboard, signed in
-  agent     queue a prompt               report   what needs you, and results
-  add       queue a command or batch     list     tasks, or a batch's results
-  schedule  queue on a cron schedule     log      the output of a task
-  limit     cap tasks, quota or cost     diff     what a task has changed
-  start     start a worker               reply    answer an agent
-  wait      wait until tasks end         merge    accept a result
-                                         discard  reject a result
+  todo      queue a to-do list           report   what needs you, and results
+  agent     queue a prompt               list     tasks, or a batch's results
+  add       queue a command or batch     log      a task's output; -f follows
+  schedule  queue on a cron schedule     diff     what a task has changed
+  limit     cap tasks, quota or cost     reply    answer an agent
+  start     start a worker               merge    accept a result
+  wait      wait until tasks end         discard  reject a result
 
 Tasks    show why cancel retry edit pause resume history steps remove prune
 Workers  stop restart parallel worker workers runs service serve token mcp
@@ -55,11 +55,21 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
         ],
         "agent" => &[
             "each", "access", "model", "budget", "name", "check", "isolate", "network", "merge",
-            "in_place", "timeout", "wait", "follow",
+            "stack", "in_place", "timeout", "wait", "follow",
         ],
-        "reply" => {
-            &["access", "model", "budget", "network", "check", "setup", "name", "wait", "follow"]
-        }
+        "todo" => &["model", "budget", "check", "in_order", "max_parallel", "dry_run", "wait"],
+        "reply" => &[
+            "access",
+            "model",
+            "budget",
+            "network",
+            "check",
+            "setup",
+            "update_base",
+            "name",
+            "wait",
+            "follow",
+        ],
         "submit" => &[
             "pairs",
             "from",

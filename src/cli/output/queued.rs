@@ -11,8 +11,11 @@ use leasehold::domain::limit::used;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
-use leasehold::domain::worktree;
-use leasehold::internal::{SIZE, abridged, displaced_branch, has_uncommitted, size_warnings};
+use leasehold::domain::words::plural;
+use leasehold::domain::worktree::{self, Origin};
+use leasehold::internal::{
+    SIZE, abridged, displaced_branch, has_uncommitted, merged_branches, size_warnings,
+};
 use leasehold::store::Run;
 use leasehold::types::Access;
 use leasehold::{NewTask, Queue, preview};
@@ -121,6 +124,7 @@ pub(crate) async fn say_base(queue: &Queue, ids: &[impl AsRef<str>], inputs: &[P
     say_check_and_merge(&settings);
     warn_of_branches(queue, ids.iter().map(AsRef::as_ref)).await;
     let is_new = settings.reply_to().is_none();
+    let is_stacked = settings.options().stack;
     if let Some(base) =
         settings.worktree.as_ref().and_then(|it| it.base_task.as_ref()).filter(|_| is_new)
     {
@@ -128,7 +132,11 @@ pub(crate) async fn say_base(queue: &Queue, ids: &[impl AsRef<str>], inputs: &[P
     }
     let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
     let Some(origin) = options.and_then(|options| options.origin) else { return };
-    let base = format!("{} ({:.7})", origin.name, origin.commit);
+    let base = if is_stacked {
+        newest_code(queue, &origin).await
+    } else {
+        format!("{} ({:.7})", origin.name, origin.commit)
+    };
     let is_dirty = || {
         origin.has_uncommitted
             && (inputs.is_empty() || has_uncommitted(origin.repository.as_ref(), inputs))
@@ -137,8 +145,22 @@ pub(crate) async fn say_base(queue: &Queue, ids: &[impl AsRef<str>], inputs: &[P
         failure::say(&format!(
             "warning: the worktree starts from {base}, without your uncommitted changes"
         ));
+    } else if is_stacked {
+        failure::say(&format!("the work starts from {base}"));
     } else if out::is_terminal() {
         failure::say(&format!("it runs in a worktree that starts from {base}"));
+    }
+}
+
+/// Such as `main and the 2 results that you have not taken`.
+async fn newest_code(queue: &Queue, origin: &Origin) -> String {
+    let branches = merged_branches(queue).await.unwrap_or_default();
+    let own = branches.iter().find(|branch| branch.base_branch == origin.name);
+    match own.map_or(0, |branch| branch.results.len()) {
+        0 => origin.name.clone(),
+        count => {
+            format!("{} and the {} that you have not taken", origin.name, plural(count, "result"))
+        }
     }
 }
 
@@ -231,6 +253,8 @@ pub(crate) fn say_check_and_merge(settings: &TaskSettings) {
     if let Some(branch) = destination(settings) {
         let check = if has_check(settings) {
             " if the checks pass"
+        } else if settings.agent.is_some() {
+            ", not checked: it has no --check, and `leasehold init` finds one for the project"
         } else {
             ", not checked: it has no --check"
         };

@@ -83,7 +83,7 @@ impl<'a> Call<'a> {
             | (_, Some("list" | "next")) => (Nothing, false),
             ("report" | "show" | "why" | "diff" | "wait" | "doctor", _) => (Branches, false),
             ("open" | "mcp" | "init", _) => (Checkout, false),
-            ("add" | "agent" | "submit" | "reply" | "retry" | "merge" | "edit", _)
+            ("add" | "agent" | "todo" | "submit" | "reply" | "retry" | "merge" | "edit", _)
             | ("schedule", Some("add" | "edit" | "run")) => (Checkout, !self.has("dry_run")),
             ("discard" | "prune" | "remove", _) => (Branches, true),
             _ => (Nothing, true),

@@ -1,11 +1,12 @@
 //! Adds to a batch only the rows that it lacks, so that the same list can be queued every day.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
-use std::ops::Range;
 
 use super::NewBatch;
+use super::appended::{Appended, KnownRow};
 use super::moved::{Moved, is_gone};
 use crate::client::{Queue, TaskRef};
+use crate::domain::batch::chain::{OldRow, chained};
 use crate::domain::batch::{BatchRefusal, MAX_BATCH_TASKS, Parameters, RowKey, loosely, task_name};
 use crate::domain::checkouts::{Checkouts, Home};
 use crate::domain::notation::excerpt;
@@ -16,152 +17,32 @@ use crate::domain::title::has_ticked_box;
 use crate::domain::words::plural;
 use crate::error::Error;
 use crate::store::ops::{
-    AppendBatch, BatchRow, Member, PlacedBatch, batch_members, discarded, settings_of,
-    similar_batches,
+    AppendBatch, BatchRow, ListUpdate, Member, PlacedBatch, SubmitBatch, batch_members, discarded,
+    settings_of, similar_batches,
 };
-use crate::worktree::listed;
 
 /// How many earlier batches are searched for finished work.
 const MAX_COMPARED: usize = 20;
 
-/// What an append has done.
-#[derive(Debug, Clone, Default)]
-#[non_exhaustive]
-pub struct Appended {
-    /// The id of the batch. Empty in the preview of a new one.
-    pub id: String,
-    /// Its name.
-    pub name: String,
-    /// The numbers of the new tasks.
-    pub added: Range<usize>,
-    /// The given rows that the batch had already.
-    pub known: Vec<KnownRow>,
-    /// How many rows were given more than once.
-    pub repeated: usize,
-    /// The earlier rows from which a new one differs only in notation, or in a column that the template does not use.
-    pub lookalikes: Vec<TaskRef>,
-    /// The names of the new tasks whose rows are ticked off. The CLI skips such items in a list, but other clients may send them.
-    ticked: Vec<String>,
-    /// With `--append-by`, each known row's identifying value, such as `number=12`, by the id of its task.
-    keys: HashMap<String, String>,
-    /// The known rows that the input now has with other values.
-    edited: Vec<TaskRef>,
-    is_of_agents: bool,
-    /// The variables in which the new rows differ from the earlier ones.
-    other_variables: Vec<String>,
-    /// The files that have changed since earlier rows ran.
-    edited_code: Vec<String>,
-    moved: Option<Moved>,
-}
-
-/// A row that an append has not queued again.
-#[derive(Debug, Clone)]
-#[non_exhaustive]
-pub struct KnownRow {
-    /// Its latest task, which may have been removed.
-    pub task: TaskRef,
-    /// Its status. `None` if only a later version knows it.
-    pub status: Option<Status>,
-    /// Whether its result was discarded.
-    pub is_discarded: bool,
-    /// Whether its agent is waiting for a reply.
-    pub needs_reply: bool,
-    /// Whether it did not complete, but its work is ready or taken all the same.
-    is_accepted: bool,
-}
-
-impl Appended {
-    /// Such as `todo: 3 added as todo.8 to todo.10; 7 were queued before`.
-    pub fn in_words(&self) -> String {
-        let (name, Range { start, end }) = (&self.name, &self.added);
-        let added = match self.added.len() {
-            0 => "nothing added".into(),
-            1 => format!("1 added as {}", task_name(name, start)),
-            count => format!(
-                "{count} added as {} to {}",
-                task_name(name, start),
-                task_name(name, end - 1)
-            ),
-        };
-        match self.known.len() {
-            0 => format!("{name}: {added}"),
-            1 => format!("{name}: {added}; 1 was queued before"),
-            count => format!("{name}: {added}; {count} were queued before"),
-        }
-    }
-
-    /// Adds the identifying values, since the number in a task's name is easily taken for that of its issue.
-    fn list(&self, tasks: Vec<&TaskRef>) -> Option<String> {
-        if self.keys.is_empty() {
-            return TaskRef::list(tasks);
-        }
-        listed(
-            tasks.iter().filter_map(|task| Some(format!("{task} ({})", self.keys.get(&task.id)?))),
-        )
-    }
-
-    /// Names the given rows that have no result, and were not queued again.
-    pub fn warnings(&self) -> Vec<String> {
-        const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, queue it outside the batch";
-        let mut groups: BTreeMap<_, Vec<&TaskRef>> = BTreeMap::new();
-        for row in &self.known {
-            let group = match row.status {
-                _ if row.is_discarded => ("discarded", RETRY),
-                _ if row.needs_reply => ("waiting for a reply", "see `leasehold report`"),
-                _ if row.is_accepted => continue,
-                Some(Status::Failed | Status::TimedOut) => ("failed", RETRY),
-                Some(status @ (Status::Cancelled | Status::Skipped)) => (status.as_str(), RETRY),
-                _ => continue,
-            };
-            groups.entry(group).or_default().push(&row.task);
-        }
-        let named = groups.into_iter().filter_map(|((how, advice), tasks)| {
-            Some(format!("{how}, and not queued again: {}; {advice}", self.list(tasks)?))
-        });
-        let repeated = format!(
-            "left out {} of the input, since each row runs once",
-            plural(self.repeated, "repeated row")
-        );
-        let alike = TaskRef::list(&self.lookalikes).map(|names| format!(
-            "some new rows differ from {names} only in notation or in an unused column; cancel them if they are the same, and see --append-by"
-        ));
-        let ticked = listed(&self.ticked)
-            .map(|names| format!("queued although ticked: {names}; cancel what is done"));
-        let advice = match self.is_of_agents {
-            true => {
-                "you can paste it into `leasehold reply TASK TEXT`, or before the start into `leasehold edit TASK --prompt TEXT`"
-            }
-            false => "`leasehold edit TASK` or `leasehold retry TASK` takes another command",
-        };
-        let edited = self.list(self.edited.iter().collect()).map(|names| {
-            format!("edited in the input, and not queued again: {names}; the edit was ignored, but {advice}")
-        });
-        let variables = listed(&self.other_variables).map(|names| format!(
-            "the new rows have another --env {names} than the earlier ones, but are compared with them; for another experiment, use another name"
-        ));
-        let code = listed(&self.edited_code).map(|names| format!(
-            "{names} changed after earlier rows had run, but the new rows are compared with them; for another experiment, use another name"
-        ));
-        let others = [
-            (self.repeated > 0).then_some(repeated),
-            edited,
-            alike,
-            ticked,
-            variables,
-            code,
-            self.moved.as_ref().map(Moved::warning),
-        ];
-        named.chain(others.into_iter().flatten()).collect()
-    }
-}
-
 /// What an append would store.
-struct Choice {
-    appended: Appended,
-    missing: Option<NewBatch>,
+pub(super) struct Choice {
+    pub appended: Appended,
     /// The place of each missing row among the given ones.
-    places: Vec<usize>,
+    pub places: Vec<usize>,
+    pub update: ListUpdate,
+}
+
+/// The batches that an append continues.
+pub(super) struct Series {
+    /// The one that gets the new rows.
+    pub earlier: Option<BatchRow>,
+    /// Others of that name and template, whose rows are not queued again either.
+    pub others: Vec<BatchRow>,
+    /// The id of some batch of that name in the repository.
+    any: Option<String>,
+    /// The ids of all batches with that name.
     namesakes: Vec<String>,
+    moved: Option<Moved>,
 }
 
 impl Queue {
@@ -176,8 +57,13 @@ impl Queue {
         let scope = self.scope_of(&batch).await;
         // A round fails only if another append has succeeded.
         loop {
-            let Choice { mut appended, missing, places, namesakes } =
-                self.choose(&batch, by, &scope).await?;
+            let series = self.series(&batch, &scope).await?;
+            let (choice, missing) = Box::pin(self.choose(&batch, by, &series)).await?;
+            let Choice { mut appended, places, update } = choice;
+            if appended.id.is_empty() && missing.is_none() {
+                return Ok(appended);
+            }
+            let withdrawn = Vec::from_iter(update.withdrawals.iter().map(|it| it.task_id.clone()));
             let mut rows = None;
             if let Some(missing) = missing {
                 let id = Some(appended.id).filter(|id| !id.is_empty());
@@ -192,19 +78,22 @@ impl Queue {
                         },
                         error => error,
                     })?;
-                appended.id = rows.insert(checked).batch.id.clone();
+                appended.id =
+                    rows.insert(SubmitBatch { is_in_order: false, ..checked }).batch.id.clone();
             }
             let first = rows.as_ref().and_then(|rows| Some(rows.tasks.first()?.id.clone()));
             let at =
                 rows.as_ref().map_or_else(|| self.shared.clock.now(), |rows| rows.batch.created_at);
             let id = appended.id.clone();
             let tasks = rows.as_ref().map_or(0, |rows| rows.tasks.len());
-            let append = AppendBatch { id, repository: scope.root(), rows, namesakes, at };
+            let namesakes = series.namesakes;
+            let append = AppendBatch { id, repository: scope.root(), rows, namesakes, update, at };
             let first = first.as_deref();
             let new = |is_stored: &Option<bool>| if *is_stored == Some(false) { 0 } else { tasks };
             if self.meter.count(tasks, self.insert(append, first.as_slice()), new).await?
                 != Some(false)
             {
+                self.finish_withdrawals(withdrawn, &mut appended.list).await?;
                 return Ok(appended);
             }
         }
@@ -219,8 +108,9 @@ impl Queue {
         batch: &NewBatch,
         by: Option<&str>,
     ) -> Result<(Appended, Option<NewBatch>), Error> {
-        let choice = self.choose(batch, by, &self.scope_of(batch).await).await?;
-        Ok((choice.appended, choice.missing))
+        let series = self.series(batch, &self.scope_of(batch).await).await?;
+        let (choice, missing) = Box::pin(self.choose(batch, by, &series)).await?;
+        Ok((choice.appended, missing))
     }
 
     /// Warns if a batch of agents repeats rows that have completed in its repository. `id` is its own, if it is stored.
@@ -267,14 +157,12 @@ impl Queue {
         )))
     }
 
-    async fn choose(
+    pub(super) async fn series(
         &self,
         batch: &NewBatch,
-        by: Option<&str>,
         scope: &Checkouts,
-    ) -> Result<Choice, Error> {
-        let (name, given) = (batch.name_for_append()?, &batch.parameters);
-        let mut similar = self.read(similar_batches(name.clone(), None)).await?;
+    ) -> Result<Series, Error> {
+        let mut similar = self.read(similar_batches(batch.name_for_append()?, None)).await?;
         let moved = Box::pin(self.follow_move(&mut similar, scope)).await?;
         let own = Vec::from_iter(self.preference().submitters.into_iter().flatten());
         let is_own = |it: &PlacedBatch| {
@@ -290,18 +178,73 @@ impl Queue {
             .iter()
             .filter(|it| is_own(it))
             .min_by_key(|it| (!batch.has_template_of(&it.row), !it.is_appended));
-        let (earlier, key) = (earlier.map(|it| &it.row), batch.key_in(given.columns(), by)?);
+        let earlier = earlier.map(|it| it.row.clone());
+        let is_other = |row: &&BatchRow| {
+            earlier.as_ref().is_none_or(|it| it.id != row.id) && batch.has_template_of(row)
+        };
+        let others = batches.iter().map(|it| &it.row).filter(is_other).take(MAX_COMPARED);
+        Ok(Series {
+            others: others.cloned().collect(),
+            any: batches.first().map(|it| it.row.id.clone()),
+            namesakes: similar.iter().map(|it| it.row.id.clone()).collect(),
+            earlier,
+            moved,
+        })
+    }
+
+    /// Also returns the rows to add.
+    async fn choose(
+        &self,
+        batch: &NewBatch,
+        by: Option<&str>,
+        series: &Series,
+    ) -> Result<(Choice, Option<NewBatch>), Error> {
+        let earlier = series.earlier.as_ref();
+        let appended = Appended {
+            id: earlier.map(|row| row.id.clone()).unwrap_or_default(),
+            name: batch.name_for_append()?,
+            moved: series.moved.clone(),
+            ..Appended::default()
+        };
+        let mut choice = match &batch.list {
+            Some(list) => self.choose_items(batch, list, series, appended).await?,
+            None => self.choose_rows(batch, by, series, appended).await?,
+        };
+        let Choice { appended, places, .. } = &mut choice;
+        let offset = appended.added.start - 1;
+        let total = offset + places.len();
+        if total > MAX_BATCH_TASKS {
+            return Err(BatchRefusal::TooMany(total as u128).into());
+        }
+        if total == 0 {
+            appended.id.extend(series.any.as_deref());
+        }
+        let mut missing =
+            (total > offset).then(|| batch.continuing(earlier, offset, places)).transpose()?;
+        if let Some((earlier, missing)) = earlier.zip(missing.as_mut()) {
+            appended.other_variables = self.follow_last_row(earlier, offset, missing).await?;
+            appended.edited_code = self.edited_code(&earlier.id, offset, missing).await?;
+        }
+        Ok((choice, missing))
+    }
+
+    async fn choose_rows(
+        &self,
+        batch: &NewBatch,
+        by: Option<&str>,
+        series: &Series,
+        mut appended: Appended,
+    ) -> Result<Choice, Error> {
+        let given = &batch.parameters;
+        let earlier = series.earlier.as_ref();
+        let key = batch.key_in(given.columns(), by)?;
         let known = match earlier {
             Some(row) => self.known_rows(row, &batch.key_of_earlier(row, by)?).await?,
             None => Vec::new(),
         };
-        let (offset, id) = (known.len(), earlier.map(|row| row.id.clone()).unwrap_or_default());
+        let offset = known.len();
         let mut known: HashMap<_, _> = known.into_iter().collect();
-        for PlacedBatch { row, .. } in batches
-            .iter()
-            .filter(|it| it.row.id != id && batch.has_template_of(&it.row))
-            .take(MAX_COMPARED)
-        {
+        for row in &series.others {
             let Ok(key) = batch.key_in(&columns_of(row), by) else { continue };
             for (key, other) in self.known_rows(row, &key).await? {
                 if other.status != Some(Status::Cancelled)
@@ -311,8 +254,8 @@ impl Queue {
                 }
             }
         }
-        let (mut appended, mut seen, mut places) =
-            (Appended { id, name, moved, ..Appended::default() }, HashSet::new(), Vec::new());
+        let mut seen = HashSet::new();
+        let mut places = Vec::new();
         let mut known_places = HashMap::new();
         for place in 0..given.count() {
             let key = key.of(&given.row(place));
@@ -326,9 +269,6 @@ impl Queue {
             }
         }
         let total = offset + places.len();
-        if total > MAX_BATCH_TASKS {
-            return Err(BatchRefusal::TooMany(total as u128).into());
-        }
         appended.added = offset + 1..total + 1;
         if let Some((earlier, by)) = earlier.zip(by).filter(|_| !known_places.is_empty()) {
             let shown = |(id, place): (&String, &usize)| {
@@ -346,25 +286,47 @@ impl Queue {
                 appended.ticked.push(task_name(&appended.name, number));
             }
         }
-        match earlier {
-            Some(row) if by.is_none() && total > offset => {
-                appended.lookalikes = self.lookalikes(batch, &places, row, known).await?
+        if let Some(row) = earlier.filter(|_| by.is_none() && total > offset) {
+            for (index, old) in self.lookalikes(batch, &places, row, known).await? {
+                appended.resembling.push(task_name(&appended.name, offset + index + 1));
+                appended.lookalikes.push(old);
             }
-            None if total == 0 => appended.id.extend(batches.first().map(|it| &*it.row.id)),
-            _ => {}
         }
-        let mut missing =
-            (total > offset).then(|| batch.continuing(earlier, offset, &places)).transpose()?;
-        if let Some((earlier, missing)) = earlier.zip(missing.as_mut()) {
-            appended.other_variables = self.follow_last_row(earlier, offset, missing).await?;
-            appended.edited_code = self.edited_code(&earlier.id, offset, missing).await?;
+        let mut update = ListUpdate::default();
+        if batch.is_in_order {
+            update = self.continue_order(earlier, &known_places, &places).await?;
         }
-        Ok(Choice {
-            appended,
-            missing,
-            places,
-            namesakes: similar.into_iter().map(|it| it.row.id).collect(),
-        })
+        Ok(Choice { appended, places, update })
+    }
+
+    /// Chains the rows in the order of the input. `known` has the places of the earlier ones there, by the ids of their tasks.
+    async fn continue_order(
+        &self,
+        earlier: Option<&BatchRow>,
+        known: &HashMap<String, usize>,
+        new: &[usize],
+    ) -> Result<ListUpdate, Error> {
+        let members = self.members_of(earlier).await?;
+        let mut today: BTreeMap<usize, i32> = BTreeMap::new();
+        today.extend(members.iter().filter_map(|it| Some((*known.get(&it.task_id)?, it.number))));
+        today.extend(new.iter().copied().zip(members.last().map_or(0, |it| it.number) + 1..));
+        let old = Vec::from_iter(members.iter().map(|it| OldRow {
+            number: it.number,
+            follows: it.follows,
+            has_ended: Status::parse(&it.status).is_none_or(Status::is_terminal),
+        }));
+        let numbers = chained(&old, &Vec::from_iter(today.into_values()));
+        let previous = std::iter::once(None).chain(numbers.iter().copied().map(Some));
+        Ok(ListUpdate::ordering(numbers.iter().copied().zip(previous).collect(), &members))
+    }
+
+    pub(super) async fn members_of(&self, batch: Option<&BatchRow>) -> Result<Vec<Member>, Error> {
+        match batch {
+            Some(batch) => {
+                self.read(batch_members(batch.id.clone(), Vec::new(), 0, u32::MAX)).await
+            }
+            None => Ok(Vec::new()),
+        }
     }
 
     /// Gives new rows the stagger of an unfinished batch of `count` rows. Returns the variables in which they differ from its last row.
@@ -397,23 +359,23 @@ impl Queue {
         Ok(names.filter(|_| old.changes().is_none() && old.agent.is_none()).cloned().collect())
     }
 
-    /// Finds the rows that the input `lacks` now, and that a new row at one of the `places` resembles.
+    /// Finds the rows that the input `lacks` now, and that a new row resembles. Each comes with the index of that among `places`.
     async fn lookalikes(
         &self,
         batch: &NewBatch,
         places: &[usize],
         earlier: &BatchRow,
         lacks: HashMap<Vec<String>, KnownRow>,
-    ) -> Result<Vec<TaskRef>, Error> {
+    ) -> Result<Vec<(usize, TaskRef)>, Error> {
         let given = &batch.parameters;
         let Some((new, old)) = batch.keys_of_used_columns(earlier) else { return Ok(Vec::new()) };
-        let new: HashSet<_> =
-            places.iter().map(|place| loosely(&new.of(&given.row(*place)))).collect();
+        let new: HashMap<_, usize> =
+            places.iter().map(|place| loosely(&new.of(&given.row(*place)))).zip(0..).collect();
         let lacks: HashSet<_> = lacks.into_values().map(|row| row.task.id).collect();
         let rows = self.known_rows(earlier, &old).await?.into_iter();
         Ok(rows
-            .filter(|(key, row)| lacks.contains(&row.task.id) && new.contains(&loosely(key)))
-            .map(|(_, row)| row.task)
+            .filter(|(_, row)| lacks.contains(&row.task.id))
+            .filter_map(|(key, row)| Some((*new.get(&loosely(&key))?, row.task)))
             .collect())
     }
 
@@ -439,26 +401,37 @@ impl Queue {
         batch: &BatchRow,
         key: &RowKey,
     ) -> Result<Vec<(Vec<String>, KnownRow)>, Error> {
-        let members = self.read(batch_members(batch.id.clone(), Vec::new(), 0, u32::MAX)).await?;
-        let (discarded, asking) = (self.read(discarded()).await?, self.awaiting_reply().await?);
+        let members = self.members_of(Some(batch)).await?;
+        let rows = self.described_rows(batch, &members).await?;
+        let key_of = |member: &Member| key.of(&values_of(member));
+        Ok(members.iter().map(key_of).zip(rows).collect())
+    }
+
+    pub(super) async fn described_rows(
+        &self,
+        batch: &BatchRow,
+        members: &[Member],
+    ) -> Result<Vec<KnownRow>, Error> {
+        let discarded = self.read(discarded()).await?;
+        let asking = self.awaiting_reply().await?;
         let is_failed = |it: &&Member| {
             Status::parse(&it.status).is_some_and(|it| it.is_terminal() && it != Status::Completed)
         };
         let failed = members.iter().filter(is_failed).map(|it| it.task_id.clone());
         let accepted = self.accepted_among(failed.collect()).await?;
-        let known = |Member { number, task_id: id, status, parameters, discarded_id, .. }| {
-            let values: Vec<String> = serde_json::from_str(&parameters.0).unwrap_or_default();
-            let row = KnownRow {
-                status: Status::parse(&status),
-                is_discarded: discarded_id.as_ref() == Some(&id) || discarded.contains(&id),
-                needs_reply: asking.contains(&id),
-                is_accepted: accepted.contains(&id),
-                task: TaskRef { id, name: Some(task_name(&batch.name, number)) },
-            };
-            (key.of(&values), row)
+        let known = |Member { number, task_id: id, status, discarded_id, .. }: &Member| KnownRow {
+            status: Status::parse(status),
+            is_discarded: discarded_id.as_ref() == Some(id) || discarded.contains(id),
+            needs_reply: asking.contains(id),
+            is_accepted: accepted.contains(id),
+            task: TaskRef { id: id.clone(), name: Some(task_name(&batch.name, number)) },
         };
-        Ok(members.into_iter().map(known).collect())
+        Ok(members.iter().map(known).collect())
     }
+}
+
+pub(super) fn values_of(member: &Member) -> Vec<String> {
+    serde_json::from_str(&member.parameters.0).unwrap_or_default()
 }
 
 fn is_in(batch: &PlacedBatch, scope: &Checkouts) -> bool {
@@ -469,12 +442,12 @@ fn is_in(batch: &PlacedBatch, scope: &Checkouts) -> bool {
     }
 }
 
-fn columns_of(batch: &BatchRow) -> Vec<String> {
+pub(super) fn columns_of(batch: &BatchRow) -> Vec<String> {
     serde_json::from_str(&batch.column_names.0).unwrap_or_default()
 }
 
 impl NewBatch {
-    fn name_for_append(&self) -> Result<String, BatchRefusal> {
+    pub(super) fn name_for_append(&self) -> Result<String, BatchRefusal> {
         let why = match (&self.template.settings.name, &self.template.app.idempotency_key) {
             (Some(name), None) if !name.contains('\0') => return Ok(name.clone()),
             (_, None) => "an append needs the name of its batch: give one (--name)",
@@ -508,14 +481,22 @@ impl NewBatch {
     }
 
     fn has_template_of(&self, BatchRow { description, .. }: &BatchRow) -> bool {
-        match self.commands {
-            Some(_) => !description.contains("{command"),
-            None => description.trim_end() == self.description().replace('\0', "").trim_end(),
+        if self.commands.is_some() {
+            return !description.contains("{command");
         }
+        let own = self.description().replace('\0', "");
+        // Another agent may continue a list. Its name is the first word.
+        let skipped = usize::from(self.list.is_some() && self.template.settings.agent.is_some());
+        let [old, new] = [description, &own].map(|text| text.trim_end().split(' ').skip(skipped));
+        old.eq(new)
     }
 
     /// Refuses a batch with another template.
-    fn key_of_earlier(&self, earlier: &BatchRow, by: Option<&str>) -> Result<RowKey, BatchRefusal> {
+    pub(super) fn key_of_earlier(
+        &self,
+        earlier: &BatchRow,
+        by: Option<&str>,
+    ) -> Result<RowKey, BatchRefusal> {
         let BatchRow { name, description, .. } = earlier;
         if !self.has_template_of(earlier) {
             return Err(BatchRefusal::Parameters(format!(

@@ -1,11 +1,13 @@
 //! Batches: submitting them, and reading their progress.
 
 mod append;
+mod appended;
 mod changed;
 mod comparison;
 mod configurations;
 mod dry_run;
 mod edited_code;
+mod list;
 mod moved;
 mod new_batch;
 mod output_files;
@@ -17,10 +19,11 @@ mod submit;
 
 use std::collections::HashMap;
 
-pub use append::{Appended, KnownRow};
+pub use appended::{Appended, ItemChange, KnownRow, ListChanges, ListedItem};
 pub use changed::changed_rows;
 pub use comparison::Comparison;
 pub use configurations::{Configuration, Configurations, Statistic};
+pub use list::preview_new_list;
 pub use new_batch::{MAX_BATCH_BYTES, NewBatch};
 pub(super) use output_files::OutputFiles;
 pub(super) use patches::{BYPASSED, Patches};

@@ -7,8 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::client::NewTask;
+use crate::domain::batch::todo::TodoList;
 use crate::domain::batch::{
-    BatchRefusal, Columns, Parameters, Role, Template, Templates, task_name,
+    BatchRefusal, Columns, LINE, Parameters, Role, Template, Templates, task_name,
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
@@ -51,6 +52,9 @@ pub struct NewBatch {
     pub(super) offset: usize,
     pub(super) max_parallel: Option<u32>,
     pub(super) halt_after: Option<u32>,
+    pub(super) is_in_order: bool,
+    /// The list whose unticked items are the rows.
+    pub(super) list: Option<Arc<TodoList>>,
     finish: Option<Finish>,
 }
 
@@ -73,6 +77,8 @@ impl NewBatch {
             offset: 0,
             max_parallel: None,
             halt_after: None,
+            is_in_order: false,
+            list: None,
             finish: None,
         }
     }
@@ -95,6 +101,26 @@ impl NewBatch {
         let parameters = Parameters::list("command", commands.iter().map(&mut line))?;
         template.app.args.clear();
         Ok(NewBatch { commands: Some(commands.into()), ..NewBatch::new(template, parameters) })
+    }
+
+    /// A stacked batch with one task for each open item of a to-do list, which fills `{line}`.
+    ///
+    /// [Appending](crate::Queue::append_batch) it makes the batch match the list. That also withdraws the items that have not
+    /// started, if they were ticked, reworded or deleted.
+    ///
+    /// # Errors
+    /// The list is too long, or an item has the character U+0000.
+    pub fn of_list(template: NewTask, list: TodoList) -> Result<NewBatch, BatchRefusal> {
+        let parameters = match list.unticked().next() {
+            Some(_) => Parameters::list(LINE, list.unticked().map(|item| &item.text))?,
+            None => Parameters::empty(LINE),
+        };
+        Ok(NewBatch { list: Some(Arc::new(list)), ..NewBatch::new(template.stack(), parameters) })
+    }
+
+    /// [Stacks](NewTask::stack) its tasks, and starts each when the one before is merged or taken. An append continues the order.
+    pub fn in_order(self) -> NewBatch {
+        NewBatch { template: self.template.stack(), is_in_order: true, ..self }
     }
 
     /// Runs at most this many of its tasks at once, on all workers together.

@@ -101,6 +101,7 @@ impl Queue {
         }
         let options = (&row.column_names.0, row.max_parallel, row.halt_after, &row.notify);
         let hash = key.as_ref().map(|_| payload::canonical_hash(&options));
+        let hash = hash.map(|hash| if batch.is_in_order { hash + " in order" } else { hash });
         let mut bases = HashSet::new();
         if let Some(base) =
             batch.template.settings.worktree.as_mut().and_then(|tree| tree.base_task.as_mut())
@@ -137,6 +138,7 @@ impl Queue {
             row_after: Arc::new(row_after),
             transition_ids: Arc::new(transition_ids),
             key: key.zip(hash),
+            is_in_order: batch.is_in_order,
             meter: self.meter.clone(),
         })
     }

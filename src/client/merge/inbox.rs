@@ -11,15 +11,18 @@ use super::git_facts::{Answer, Answers, Question, ask_git};
 use crate::client::left_out::LeftOutReason;
 use crate::client::{Queue, sleep};
 use crate::config::host_name;
+use crate::domain::capability::has_option;
 use crate::domain::checkouts::Home;
+use crate::domain::merge::Work;
 use crate::domain::merge::{ResultState, TaskResult, merged_branch};
 use crate::domain::status::Status;
-use crate::domain::work::facts::{Facts, Location, MergeOutcome};
+use crate::domain::work::advice::Hindrance;
+use crate::domain::work::facts::{Facts, Location};
 use crate::domain::work::state::Decision;
 use crate::domain::worktree::{TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
-use crate::report::merged::{HeldResult, MergedBranch, SetAsideBranch};
+use crate::report::merged::{HeldResult, MergedBranch, SetAsideBranch, hindrance_of};
 use crate::report::work::WorkSummary;
 use crate::store::ops::{
     StoredResult, StoredTurns, last_merges, merged_members, merges_among, stored_results,
@@ -184,15 +187,24 @@ impl Queue {
         let mut turns = self.read(stored_turns(work_ids)).await?;
         let Answers { results: mut answers, bases } = self.ask_git(&results, since).await;
 
+        let mut unwanted = HashMap::new();
+        for (key, base) in &bases {
+            if let Some(summary) = &base.merged {
+                unwanted.insert(key.clone(), self.unwanted(summary, &results).await?);
+            }
+        }
+
         let mut inbox = Inbox::default();
         for mut stored in results {
             let git = answers.remove(&stored.work.tree_id).unwrap_or_else(|| unasked(&stored));
             stored.tree.stat = git.stat.unwrap_or(stored.tree.stat);
             let turns = turns.remove(&stored.tree.tree_id);
             let turns = turns.unwrap_or_else(|| StoredTurns::of(&stored.task));
-            let base = bases.get(&(stored.tree.repository.clone(), stored.base_branch.clone()));
-            let merged = base.and_then(|base| base.merged.as_ref());
-            inbox.entries.push(self.entry(stored, turns, git, merged).await?);
+            let key = (stored.tree.repository.clone(), stored.base_branch.clone());
+            let merged =
+                bases.get(&key).and_then(|base| base.merged.as_ref()).zip(unwanted.get(&key));
+            let hindrance = merged.and_then(|(summary, unwanted)| hindrance_of(summary, unwanted));
+            inbox.entries.push(self.entry(stored, turns, git, hindrance).await?);
         }
 
         for ((repository, base_branch), base) in bases {
@@ -207,9 +219,38 @@ impl Queue {
                     && entry.stored.base_branch == base_branch
             };
             let entries = Vec::from_iter(inbox.entries.iter().filter(is_of_base));
-            inbox.branches.extend(base.merged.and_then(|summary| describe(&summary, &entries)));
+            let unwanted =
+                unwanted.remove(&(repository.clone(), base_branch.clone())).unwrap_or_default();
+            inbox.branches.extend(base.merged.and_then(|it| describe(&it, &entries, &unwanted)));
         }
         Ok(inbox)
+    }
+
+    /// The discarded work that a merged branch still offers. The `known` results are not read again.
+    async fn unwanted(
+        &self,
+        summary: &BranchSummary,
+        known: &[StoredResult],
+    ) -> Result<Vec<Hindrance>, Error> {
+        let mut missing: HashSet<&str> = summary.offered.iter().map(|it| &*it.tree_id).collect();
+        let mut offered =
+            Vec::from_iter(known.iter().filter(|it| missing.remove(&*it.tree.tree_id)));
+        let mut others = Vec::new();
+        if !missing.is_empty() {
+            let tree_ids = missing.into_iter().map(Into::into).collect();
+            others = self.read(stored_results(Some(tree_ids))).await?;
+        }
+        offered.extend(&others);
+        let hindrance = |result: &StoredResult| {
+            let last = result.last_merge.as_ref()?;
+            last.merge_request().filter(|request| request.is_revert)?;
+            match last.state() {
+                Some(Status::Completed | Status::Cancelled) => None,
+                _ if last.has_ended() => Some(Hindrance::RevertFailed(result.work.name.clone())),
+                _ => Some(Hindrance::Reverting(result.work.name.clone())),
+            }
+        };
+        Ok(offered.into_iter().filter_map(hindrance).collect())
     }
 
     async fn ask_git(&self, results: &[StoredResult], since: f64) -> Answers {
@@ -314,7 +355,11 @@ fn root_of(directory: &Path, roots: &[String]) -> Option<String> {
 }
 
 /// Describes a merged branch. `entries` are the results of its base.
-fn describe(summary: &BranchSummary, entries: &[&Entry]) -> Option<MergedBranch> {
+fn describe(
+    summary: &BranchSummary,
+    entries: &[&Entry],
+    unwanted: &[Hindrance],
+) -> Option<MergedBranch> {
     let offered = Vec::from_iter(entries.iter().filter(|entry| entry.git.is_on_offer()));
     let first = offered.first()?;
     let held = summary.offered.iter().map(|work| {
@@ -325,24 +370,22 @@ fn describe(summary: &BranchSummary, entries: &[&Entry]) -> Option<MergedBranch>
             state: entry.map(|entry| entry.piece.summary.state),
         }
     });
-    let is_unwanted = |entry: &&&Entry| {
-        let is_reverting = entry.result.is_being_discarded();
-        let has_failed = entry.piece.facts.merge == MergeOutcome::RevertFailed;
-        entry.git.branch.rank.is_some() && (is_reverting || has_failed)
-    };
-    let names = |entries: &mut dyn Iterator<Item = &&Entry>| {
-        Vec::from_iter(entries.map(|entry| entry.stored.work.name.clone()))
+    let stacked = |work: &Work| {
+        let entry = offered.iter().find(|entry| entry.stored.work.tree_id == work.tree_id)?;
+        let needs = entry.stored.task.required_capabilities.as_ref().map(|it| &*it.0);
+        has_option(needs, "stack").then_some(entry.stored.work.name.as_str())
     };
     let mut branch = MergedBranch::new(
         &first.stored.tree.repository,
         &first.stored.base_branch,
         first.git.destination.clone()?,
         summary,
-        &names(&mut entries.iter().filter(is_unwanted)),
+        unwanted,
+        summary.offered.iter().find_map(stacked),
     );
     branch.task_ids = offered.iter().map(|entry| entry.stored.task.id.clone()).collect();
-    branch.earlier_versions =
-        names(&mut offered.iter().copied().filter(|entry| entry.location().is_open()));
+    let outdated = offered.iter().filter(|entry| entry.location().is_open());
+    branch.earlier_versions = outdated.map(|entry| entry.stored.work.name.clone()).collect();
     branch.results = held.collect();
     Some(branch)
 }

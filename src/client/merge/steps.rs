@@ -59,11 +59,17 @@ impl NewTask {
         app.required_capabilities.retain(|token| limit::of_token(token).is_none());
         app.required_capabilities.extend(limits);
         (app.action_kind, app.args) = (KIND.into(), request.args());
-        let verb = if request.is_revert { "revert" } else { "merge" };
+        let name = if request.is_rebuild {
+            format!("rebuild:{}", prefix(&request.base_branch, 90))
+        } else {
+            let verb = if request.is_revert { "revert" } else { "merge" };
+            format!("{verb}:{}", prefix(&request.name, 90))
+        };
         let options = TaskOptions {
             merge: true,
             no_prepare: old.options().no_prepare,
             squash: old.options().squash,
+            stack: old.options().stack,
             isolate: old.options().isolate,
             cpus: old.options().cpus,
             mem: old.options().mem,
@@ -71,7 +77,7 @@ impl NewTask {
         };
         let check = old.contract.and_then(|contract| contract.check).filter(|_| !request.is_revert);
         let mut settings = TaskSettings {
-            name: Some(format!("{verb}:{}", prefix(&request.name, 90))),
+            name: Some(name),
             contract: check.map(|check| Contract { check: Some(check), ..Contract::default() }),
             retry: Some(RetryPolicy { max_failures: MAX_FAILURES, ..RetryPolicy::default() }),
             worktree: old.worktree.map(|tree| WorktreeOptions { base_task: None, ..tree }),

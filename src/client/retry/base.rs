@@ -5,6 +5,8 @@ use std::collections::HashSet;
 use crate::client::worktrees::{Origins, with_origin};
 use crate::client::{NewTask, Queue};
 use crate::domain::merge;
+use crate::domain::options::TaskOptions;
+use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
 use crate::error::Error;
 
@@ -19,24 +21,35 @@ fn from_tip(task: &NewTask) -> Option<(Origin, NewTask)> {
     Some((old, new))
 }
 
+/// Lets a turn that continues other work merge the new commits of its base branch before it starts. Returns false if it has no
+/// worktree.
+pub fn take_in_base(settings: &mut TaskSettings) -> bool {
+    let update_base = settings.worktree.is_some();
+    settings.set_options(&TaskOptions { update_base, ..settings.options() });
+    update_base
+}
+
 impl Queue {
     pub(super) async fn with_updated_base(
         &self,
-        task: NewTask,
+        mut task: NewTask,
         origins: &mut Origins,
     ) -> Result<NewTask, Error> {
         match from_tip(&task) {
             Some((_, new)) => self.with_base(new, &HashSet::new(), origins).await,
-            None => Ok(task),
+            None => {
+                take_in_base(&mut task.settings);
+                Ok(task)
+            }
         }
     }
 }
 
 /// Warns if a retry lacks new commits of its base branch, which may contain the fix that it needs.
 pub(super) async fn old_base_warning(task: &NewTask, origins: &mut Origins) -> Option<String> {
-    // A merge always takes in the new commits.
-    let (Origin { name, commit, .. }, new) =
-        from_tip(task).filter(|_| task.app.action_kind != merge::KIND)?;
+    // A merge and stacked work always take in the new commits.
+    let is_current = task.app.action_kind == merge::KIND || task.settings.options().stack;
+    let (Origin { name, commit, .. }, new) = from_tip(task).filter(|_| !is_current)?;
     let tip = with_origin(new, origins).await.ok()?.settings.worktree?.origin?.commit;
     (tip != commit).then(|| format!(
         "warning: the retry starts from {commit:.7}, without the new commits of {name}; to include them, cancel it and retry with --update-base"

@@ -1,5 +1,6 @@
 //! Batches: tasks that are made from one template and a table of parameters.
 
+pub(crate) mod chain;
 mod parameters;
 mod placeholder;
 mod progress;
@@ -7,6 +8,7 @@ mod refusal;
 mod row_key;
 mod shell;
 mod template;
+pub(crate) mod todo;
 mod values;
 mod warnings;
 
@@ -15,7 +17,7 @@ pub(crate) use placeholder::Columns;
 pub(crate) use progress::seconds_left;
 pub use progress::{Batch, BatchCounts};
 pub use refusal::BatchRefusal;
-pub(crate) use row_key::{RowKey, loosely};
+pub(crate) use row_key::{LINE, RowKey, loosely};
 pub(crate) use shell::Tracer;
 pub(crate) use template::{Role, Template, Templates};
 pub use values::{parse_values, values_warning};

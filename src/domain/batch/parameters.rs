@@ -107,6 +107,12 @@ impl Parameters {
         Ok(Parameters { columns, tables: vec![Arc::new(table)] })
     }
 
+    /// One column without values, for a list that has no open items.
+    pub(crate) fn empty(name: &str) -> Parameters {
+        let table = Table { rows: Vec::new(), bytes: vec![0] };
+        Parameters { columns: vec![name.into()], tables: vec![Arc::new(table)] }
+    }
+
     /// Combines each row with each row of `other`, whose values change fastest.
     ///
     /// # Errors
@@ -127,7 +133,7 @@ impl Parameters {
         &self.columns
     }
 
-    /// The number of rows, which is at least 1.
+    /// The number of rows, which is at least 1 unless they are those of a to-do list.
     pub fn count(&self) -> usize {
         self.tables.iter().map(|table| table.rows.len()).product()
     }
@@ -136,7 +142,8 @@ impl Parameters {
     pub(crate) fn column_bytes(&self) -> Vec<usize> {
         let count = self.count();
         let sizes = self.tables.iter().flat_map(|table| {
-            table.bytes.iter().map(|bytes| bytes.saturating_mul(count / table.rows.len()))
+            let repeats = count.checked_div(table.rows.len()).unwrap_or(0);
+            table.bytes.iter().map(move |bytes| bytes.saturating_mul(repeats))
         });
         sizes.collect()
     }

@@ -75,6 +75,9 @@ pub struct BatchCounts {
     pub cancelled: usize,
     /// Expired before they started.
     pub skipped: usize,
+    /// Those of the cancelled and the expired tasks that their list has withdrawn or replaced.
+    #[serde(skip)]
+    pub(crate) withdrawn: usize,
 }
 
 impl BatchCounts {
@@ -95,14 +98,20 @@ impl BatchCounts {
         self.total - self.waiting - self.running
     }
 
+    /// Whether a task was cancelled or has expired, although its list may still want it.
+    pub(crate) fn has_missed_rows(&self) -> bool {
+        self.cancelled + self.skipped > self.withdrawn
+    }
+
     /// The status of the whole: queued, running, or the worst outcome once all tasks have ended.
     pub fn status(&self) -> Status {
+        let if_missed = |count: usize| if self.has_missed_rows() { count } else { 0 };
         let worst_first = [
             (self.running, Status::Running),
             (self.waiting, Status::Queued),
             (self.failed, Status::Failed),
-            (self.cancelled, Status::Cancelled),
-            (self.skipped, Status::Skipped),
+            (if_missed(self.cancelled), Status::Cancelled),
+            (if_missed(self.skipped), Status::Skipped),
         ];
         let found = worst_first.into_iter().find(|(count, _)| *count > 0);
         found.map_or(Status::Completed, |(_, status)| status)

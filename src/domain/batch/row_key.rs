@@ -1,11 +1,12 @@
 //! What makes two rows of a batch the same.
 
+use pulldown_cmark::{Event, Parser, Tag};
 use unicode_normalization::UnicodeNormalization;
 
 use crate::domain::tasks::title::without_bullet;
 
 /// The column of plain lines and Markdown items.
-const LINE: &str = "line";
+pub(crate) const LINE: &str = "line";
 
 /// The places of the columns that identify a row, each with whether it holds prose.
 pub(crate) struct RowKey(Vec<(usize, bool)>);
@@ -37,6 +38,33 @@ fn words_of(value: &str) -> String {
     Vec::from_iter(words).join(" ").nfc().collect()
 }
 
+/// What identifies an item of a to-do list: its words, without bullets, boxes, backticks, emphasis and full stops.
+pub(crate) fn item_key(item: &str) -> String {
+    let words = item.lines().map(without_bullet).flat_map(str::split_whitespace);
+    let text = without_emphasis(&Vec::from_iter(words).join(" ").replace('`', ""));
+    let words = text.split(' ').map(|word| {
+        let stem = word.strip_suffix('.');
+        // `..` and `a/.` are paths.
+        stem.filter(|stem| !stem.is_empty() && !stem.ends_with(['.', '/'])).unwrap_or(word)
+    });
+    Vec::from_iter(words).join(" ").nfc().collect()
+}
+
+/// Removes the marks of Markdown's emphasis. Those in `*.py`, `a * b` and `_private` are none.
+fn without_emphasis(text: &str) -> String {
+    let mut is_mark = vec![false; text.len()];
+    for (event, range) in Parser::new(text).into_offset_iter() {
+        let width = match event {
+            Event::Start(Tag::Emphasis) => 1,
+            Event::Start(Tag::Strong) => 2,
+            _ => continue,
+        };
+        is_mark[range.start..range.start + width].fill(true);
+        is_mark[range.end - width..range.end].fill(true);
+    }
+    text.char_indices().filter(|(at, _)| !is_mark[*at]).map(|(_, c)| c).collect()
+}
+
 /// A key without what a spreadsheet or an editor may change: the form of numbers and accents, punctuation and letter case.
 pub(crate) fn loosely(key: &[String]) -> Vec<String> {
     let part = |value: &String| match value.parse::<f64>() {
@@ -49,6 +77,20 @@ pub(crate) fn loosely(key: &[String]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn markup_and_a_full_stop_make_no_new_item() {
+        for item in [
+            "1. [x] Add `percent()` to `__init__.py`.",
+            "* **Add** percent() to\n  __init__.py",
+            "- _Add percent() to __init__.py._",
+        ] {
+            assert_eq!(item_key(item), item_key("Add percent() to __init__.py"), "{item}");
+        }
+        for (one, other) in [("Drop *.py", "Drop .py"), ("Test _a", "Test a"), ("cd ..", "cd .")] {
+            assert_ne!(item_key(one), item_key(other));
+        }
+    }
 
     #[test]
     fn only_the_words_of_a_markdown_item_count() {

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use super::{paths, worktree};
+use super::{merge, paths, worktree};
 use crate::domain::scheduling::host_name::HostName;
 use crate::domain::scheduling::{gpus, limit, resources, stagger};
 
@@ -55,6 +55,10 @@ pub const BATCHES: &str = "leasehold:batches";
 /// The token of paused tasks. No worker advertises it, so those of every release and of lionagi leave them queued.
 pub(crate) const PAUSED: &str = "leasehold:paused";
 
+/// The token of stacked tasks that may have to wait for earlier work. No worker advertises it. One removes it when the task may
+/// start. An index in `migrations/` searches for this text.
+pub(crate) const BEHIND: &str = "leasehold:behind";
+
 /// The token of tasks that a worker has not started because they would be billed. An edit removes it.
 pub(crate) const BILLED: &str = "leasehold:billed";
 
@@ -98,7 +102,7 @@ pub(crate) fn host_of_worker(worker_id: &str) -> &str {
 
 /// Whether a token follows from the settings or the state of its task, so that a submit cannot give it.
 pub(crate) fn is_derived(token: &str) -> bool {
-    [AGENTS, BATCHES, BILLED, CHECK_ONLY, FORMATS, PAUSED, REJECTED, SNAPSHOTS, WORKTREES]
+    [AGENTS, BATCHES, BEHIND, BILLED, CHECK_ONLY, FORMATS, PAUSED, REJECTED, SNAPSHOTS, WORKTREES]
         .contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
@@ -117,7 +121,23 @@ pub fn are_permitted(needs: Option<&str>) -> bool {
 
 /// Whether these stored tokens are those of a task with a `--metric`.
 pub(crate) fn has_metric(needs: Option<&str>) -> bool {
-    needs.is_some_and(|needs| needs.contains(&format!("\"{OPTION_PREFIX}metric\"")))
+    has_option(needs, "metric")
+}
+
+/// Whether these stored tokens are those of a task with this option.
+pub(crate) fn has_option(needs: Option<&str>, name: &str) -> bool {
+    needs.is_some_and(|needs| needs.contains(&format!("\"{OPTION_PREFIX}{name}\"")))
+}
+
+/// Whether these stored tokens include [`BEHIND`].
+pub(crate) fn is_behind(needs: Option<&str>) -> bool {
+    needs.is_some_and(|needs| needs.contains(&format!("\"{BEHIND}\"")))
+}
+
+/// Whether a task of this kind with these stored tokens lets the pending merges of its branch finish first. Merges and
+/// repairs are those themselves.
+pub(crate) fn is_stacked_turn(kind: &str, needs: Option<&str>) -> bool {
+    has_option(needs, "stack") && kind != merge::KIND && !has_option(needs, "repair")
 }
 
 /// Whether these stored tokens include [`PAUSED`].

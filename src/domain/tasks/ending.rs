@@ -10,6 +10,7 @@ use super::workflow::Place;
 pub use crate::domain::compat::stored_text::{ATTENTION, UNMET};
 use crate::domain::compat::stored_text::{silent_exit, spawn_error};
 use crate::domain::text::json::Value;
+use crate::domain::text::notation::length_in_words;
 use crate::domain::text::stored_names::stored_names;
 
 /// The longest reason summary, in characters.
@@ -246,6 +247,12 @@ impl Ending {
     pub fn silent(why: &str, exit_code: i32) -> Ending {
         let reason = Reason::new(ReasonCode::DEADLINE, why);
         Ending { status: Status::TimedOut, reason, exit_code, error_detail: None }
+    }
+
+    /// As [`Ending::silent`], for a task with this idle timeout in seconds.
+    pub(crate) fn after_silence(idle_timeout: Option<f64>, exit_code: i32) -> Ending {
+        let idle = idle_timeout.map_or("too long".into(), length_in_words);
+        Ending::silent(&format!("it wrote nothing for {idle}"), exit_code)
     }
 
     /// The failure of a task that exited with code 0 but did not meet its completion contract.

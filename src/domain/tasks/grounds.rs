@@ -35,6 +35,9 @@ pub(crate) struct Grounds {
     /// Whether that is because its check does not start.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_hopeless: bool,
+    /// Whether that is because a further attempt has changed no file.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_unchanged: bool,
     /// What more runs of its check have shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub diagnosis: Option<Diagnosis>,
@@ -168,6 +171,7 @@ impl Grounds {
                 )
             }
             Some(diagnosis) if !diagnosis.is_pass() => format!("; {}", diagnosis.in_words()),
+            _ if self.is_unchanged => "; its last attempt changed nothing".into(),
             _ => String::new(),
         }
     }

@@ -36,6 +36,9 @@ pub(crate) struct MergeRequest {
     pub limit: String,
     /// Whether the result is taken out instead.
     pub is_revert: bool,
+    /// Whether it only brings the merged branch up to date with its base. `task` then lends it the settings of its checks.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_rebuild: bool,
     /// Whether the result had been discarded.
     pub is_restored: bool,
     /// If a user has asked for the merge, the reasons for attention that the task had then, as earlier releases read them.
@@ -87,9 +90,12 @@ impl MergeRequest {
     }
 
     pub fn in_words(&self) -> String {
-        match self.is_revert {
-            true => format!("revert {} in {}", self.name, self.merged_branch()),
-            false => format!("merge {} into {}", self.name, self.merged_branch()),
+        if self.is_rebuild {
+            format!("rebuild {} on {}", self.merged_branch(), self.base_branch)
+        } else if self.is_revert {
+            format!("revert {} in {}", self.name, self.merged_branch())
+        } else {
+            format!("merge {} into {}", self.name, self.merged_branch())
         }
     }
 
@@ -169,6 +175,8 @@ pub(crate) struct Candidate {
     pub unchecked: Vec<String>,
     /// Whether the merged branch cannot take in its base, and must start afresh first.
     pub is_stale: bool,
+    /// For a discard that rewrites the merged branch, the oldest commit that it drops.
+    pub erased: Option<String>,
     /// For a revert, what to do if later work needs this work.
     pub advice: String,
     /// Why the checks are not quite those of the tasks.

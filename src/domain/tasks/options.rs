@@ -41,6 +41,10 @@ pub struct TaskOptions {
     pub merge: bool,
     /// Whether it gets there as one ordinary commit, without the commits of its own branch.
     pub squash: bool,
+    /// Whether each turn starts from the base's tip with the merged branch. It implies `merge` and `squash`.
+    pub stack: bool,
+    /// Whether a further attempt that fails without changing a file is the last one.
+    pub stop_unchanged: bool,
     /// How far the check is kept from the rest of the machine.
     pub isolate: Option<Isolation>,
     /// How many checks of agents may use the machine's network at once in this repository. Absent means 1.
@@ -65,6 +69,8 @@ pub struct TaskOptions {
     pub(crate) has_max_failures: bool,
     /// Whether it may start although the reserve of a limit is reached. A `Spec` cannot set it, and retries and replies drop it.
     pub(crate) use_reserve: bool,
+    /// Whether this turn takes in the new commits of its base branch. A `Spec` cannot set it, and replies drop it.
+    pub(crate) update_base: bool,
     /// The earlier task whose work this retry continues.
     pub(crate) resumes: Option<Resumed>,
     /// The branch of lionagi to which an `agent` task gives its prompt, as Studio's Resume does.
@@ -120,6 +126,9 @@ impl TaskOptions {
             no_prepare: _,
             merge: _,
             squash: _,
+            stack: _,
+            stop_unchanged: _,
+            update_base: _,
             merge_repository: _,
             repair,
             source: _,
@@ -189,6 +198,9 @@ impl TaskOptions {
             no_prepare: _,
             merge: _,
             squash: _,
+            stack: _,
+            stop_unchanged: _,
+            update_base: _,
             merge_repository: _,
             repair: _,
             source: _,
@@ -228,6 +240,9 @@ impl TaskOptions {
             no_prepare: self.no_prepare,
             merge: self.merge,
             squash: self.squash,
+            stack: self.stack,
+            stop_unchanged: false,
+            update_base: self.update_base,
             merge_repository: self.merge_repository,
             repair: self.repair,
             source: self.source,

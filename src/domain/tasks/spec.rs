@@ -122,6 +122,8 @@ pub struct Spec {
     pub merge: Option<bool>,
     /// Merge it as one ordinary commit, without the commits of its own branch.
     pub squash: Option<bool>,
+    /// Start each turn from the newest code: the base's tip with its merged branch. It implies merge and squash, and after_task then waits for that task's merge.
+    pub stack: Option<bool>,
     /// Run the check in a sandbox: true, "files" to keep the machine's network, or false.
     pub isolate: Option<Isolation>,
     /// How many checks of agents may use the machine's network at once in this repository. The default is 1.
@@ -160,6 +162,8 @@ pub struct Spec {
     /// Give up after this many failures. The default is 1, or 5 for an agent.
     #[schemars(range(min = 1, max = 1000))]
     pub max_failures: Option<u32>,
+    /// Give up when a further attempt fails without changing a file of its worktree.
+    pub stop_unchanged: Option<bool>,
     /// The longest delay after the first failure. It doubles with each failure. The default is 1s, or 15s for an agent.
     pub backoff: Option<Seconds>,
     /// The longest delay after any failure. The default is 5m.
@@ -315,7 +319,17 @@ impl Spec {
     }
 
     fn apply_worktree(&self, settings: &mut TaskSettings) -> Result<(), NewTaskRefusal> {
+        if self.stack == Some(true) {
+            let others = [
+                ("merge false", self.merge == Some(false)),
+                ("squash false", self.squash == Some(false)),
+            ];
+            if let Some((other, _)) = others.into_iter().find(|(_, is_given)| *is_given) {
+                return Err(conflict("stack", other));
+            }
+        }
         let requests = [
+            ("stack", self.stack == Some(true)),
             ("worktree", self.worktree == Some(true)),
             ("base", self.base.is_some()),
             ("base_task", self.base_task.is_some()),
@@ -502,11 +516,16 @@ fn with_metrics(mut old: Vec<String>, new: Vec<String>) -> Vec<String> {
 impl TaskOptions {
     /// Overrides the options that `spec` sets, and keeps the rest.
     fn with(self, spec: &Spec) -> TaskOptions {
+        let may_stack = spec.merge != Some(false) && spec.squash != Some(false);
+        let stack = spec.stack.unwrap_or(self.stack) && may_stack;
         TaskOptions {
             network: spec.network.clone().or(self.network),
             no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
-            merge: spec.merge.unwrap_or(self.merge),
-            squash: spec.squash.unwrap_or(self.squash),
+            merge: stack || spec.merge.unwrap_or(self.merge),
+            squash: stack || spec.squash.unwrap_or(self.squash),
+            stack,
+            stop_unchanged: spec.stop_unchanged.unwrap_or(self.stop_unchanged),
+            update_base: self.update_base,
             metric: with_metrics(self.metric, spec.metric.iter().flat_map(Words::to_vec).collect()),
             on_host: spec.on_host.clone().or(self.on_host).filter(|name| name != "*"),
             output_file: spec.output_file.clone().or(self.output_file),

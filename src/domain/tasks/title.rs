@@ -35,6 +35,11 @@ pub(crate) fn title(kind: &str, args: &Map, columns: &[String], values: &[String
     subject(without_bullet(line.trim_start_matches(['#', ' '])))
 }
 
+/// The title of an item of a list.
+pub(crate) fn item_title(item: &str) -> String {
+    subject(without_bullet(item.lines().next().unwrap_or_default()))
+}
+
 /// The line of a prompt that has the row's title, without a body that begins on the same line.
 fn issue_line<'a>(prompt: &'a str, columns: &[String], values: &'a [String]) -> Option<&'a str> {
     let first_line = |name: &str| {

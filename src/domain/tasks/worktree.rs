@@ -1,5 +1,7 @@
 //! What a task asks of its git worktree, and what it leaves on its branch.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use crate::domain::text::notation::excerpt;
@@ -192,6 +194,16 @@ impl Worktree {
     pub fn has_no_changes(&self) -> bool {
         self.is_committed && self.branch.is_none()
     }
+}
+
+/// What a turn has taken in before it starts, so that its agent can be told.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct News {
+    /// The commit that the agent has last seen.
+    pub since: String,
+    pub changed: BTreeSet<String>,
+    /// The files that have conflict markers.
+    pub conflicts: BTreeSet<String>,
 }
 
 /// The size of a change.

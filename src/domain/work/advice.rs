@@ -28,8 +28,18 @@ pub(crate) struct Branches {
     pub is_of_clone: bool,
     /// Whether the base lacks the commit that the work has started from.
     pub has_lost_start: bool,
-    /// Whether the merged branch no longer fits its base, and must be rebuilt before it is taken.
-    pub needs_rebuild: bool,
+    pub hindrance: Option<Hindrance>,
+}
+
+/// Why a merged branch must not be taken now.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Hindrance {
+    /// It no longer fits its base, and must be rebuilt.
+    Misfit,
+    /// It holds the work with this name, whose discard is waiting or running.
+    Reverting(String),
+    /// It holds the work with this name, whose discard has failed.
+    RevertFailed(String),
 }
 
 /// The branch that a result is meant for, as the reader of the advice finds it.
@@ -95,6 +105,10 @@ pub(crate) enum Step {
     Merge(Destination, MergeCost),
     /// With the branch to take.
     Take(Destination, String),
+    /// With the name of other work, which is being taken out of the merged branch.
+    AwaitRevert(String),
+    /// The same if that has failed.
+    ExplainRevert(String),
     Import,
     Discard,
     /// A discard that also takes an earlier version out of the merged branch.
@@ -219,10 +233,21 @@ fn take_own(branches: &Branches) -> Step {
 }
 
 fn take_merged(branches: &Branches) -> Step {
-    if branches.needs_rebuild {
-        Step::Merge(branches.destination.clone(), MergeCost::Rebuild)
-    } else {
-        Step::Take(branches.destination.clone(), branches.merged.clone())
+    let Branches { destination, merged, hindrance, .. } = branches;
+    step_for_merged(destination, merged, hindrance.as_ref())
+}
+
+/// Takes a merged branch, or else clears the way for that.
+pub(crate) fn step_for_merged(
+    destination: &Destination,
+    branch: &str,
+    hindrance: Option<&Hindrance>,
+) -> Step {
+    match hindrance {
+        None => Step::Take(destination.clone(), branch.into()),
+        Some(Hindrance::Misfit) => Step::Merge(destination.clone(), MergeCost::Rebuild),
+        Some(Hindrance::Reverting(name)) => Step::AwaitRevert(name.clone()),
+        Some(Hindrance::RevertFailed(name)) => Step::ExplainRevert(name.clone()),
     }
 }
 
@@ -245,6 +270,8 @@ impl Step {
             Step::RetryOnNewBase => format!("leasehold retry {task} --update-base"),
             Step::Merge(destination, _) => destination.merge(task),
             Step::Take(destination, branch) => destination.take(branch),
+            Step::AwaitRevert(name) => format!("leasehold wait {}", shell_word(name)),
+            Step::ExplainRevert(name) => format!("leasehold why {}", shell_word(name)),
             Step::Discard | Step::Revert => format!("leasehold discard {task}"),
         }
     }
@@ -274,6 +301,8 @@ impl Step {
                 "merges it, once you have resolved the conflict on its branch"
             }
             Step::Take(..) => "takes it",
+            Step::AwaitRevert(_) => "waits until the discarded work has left the merged branch",
+            Step::ExplainRevert(_) => "explains why the merged branch still has discarded work",
             Step::Import => "imports its branch",
             Step::Discard => "drops it",
             Step::Revert => "drops all of it, also the earlier version in the merged branch",
@@ -282,7 +311,9 @@ impl Step {
 
     /// Whether the command misleads without its purpose.
     pub fn has_condition(&self) -> bool {
-        matches!(self, Step::RetryOnNewBase | Step::Revert)
-            || matches!(self, Step::Merge(_, cost) if *cost != MergeCost::Usual)
+        matches!(
+            self,
+            Step::RetryOnNewBase | Step::Revert | Step::AwaitRevert(_) | Step::ExplainRevert(_)
+        ) || matches!(self, Step::Merge(_, cost) if *cost != MergeCost::Usual)
     }
 }

@@ -6,6 +6,7 @@
 //! |---|---|
 //! | Why does this need me? | [`state`], from the [`facts`] |
 //! | What do I type next? | [`advice`] |
+//! | Why has it not started? | [`order`] |
 //! | Why was it paid again? | [`payment`] |
 //! | Why does it count as taken? | [`taken`] |
 //! | What do scripts get? | [`released`] |
@@ -13,6 +14,7 @@
 pub(crate) mod advice;
 pub(crate) mod facts;
 pub(crate) mod ids;
+pub(crate) mod order;
 pub(crate) mod payment;
 pub(crate) mod released;
 pub(crate) mod state;

@@ -31,6 +31,13 @@ pub(crate) enum Setback<'a> {
     Check(FailedCheck<'a>),
     /// A merge has failed, or the check after a repair.
     Merge(FailedMerge),
+    /// An attempt has failed in any way, and has changed no file.
+    NoChange {
+        /// How many attempts have failed, including this one.
+        failures: u32,
+        /// Whether the task has the option `stop_unchanged`.
+        is_told_to_stop: bool,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -91,6 +98,8 @@ pub(crate) enum Refusal {
     CheckDoesNotStart,
     /// The cause lies outside the work.
     NotItsFault,
+    /// It knew what went wrong before, and still did nothing.
+    NoProgress,
     NoIdleAgent,
     RepairHasOneAttempt,
     RepairsUsedUp,
@@ -101,6 +110,10 @@ pub(crate) fn decide(setback: Setback<'_>) -> Payment {
         Setback::Agent(fault) => after_agent_fault(fault),
         Setback::Check(check) => after_failed_check(&check),
         Setback::Merge(merge) => after_failed_merge(merge),
+        Setback::NoChange { failures: 2.., is_told_to_stop: true } => {
+            Payment::Refused(Refusal::NoProgress)
+        }
+        Setback::NoChange { .. } => Payment::Attempt,
     }
 }
 

@@ -88,6 +88,9 @@ pub(crate) struct ShownBatch {
     /// How many of its tasks this request has appended, changed, cancelled or retried.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub affected: Option<usize>,
+    /// After a wait, the id of the earlier work that needs you before its remaining tasks can start. Waiting longer does not help.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stuck_behind: Option<String>,
     /// Only the response to a submit, a wait or a change has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
@@ -140,6 +143,7 @@ impl From<Batch> for ShownBatch {
             submitted_at: Time::of(batch.created_at),
             ended_at: batch.ended_at.and_then(Time::of),
             affected: None,
+            stuck_behind: None,
             warnings: Vec::new(),
         }
     }

@@ -9,6 +9,7 @@ use leasehold::domain::settings::When;
 use leasehold::environment::Environment;
 use leasehold::store::Run;
 
+use crate::server::agents::ReplyChanges;
 use crate::server::answers::{OrBatch, ShownBatch, Task};
 use crate::server::endpoint::{Input, Nothing};
 use crate::server::forms::{MergeForm, ReplyForm, RetryForm};
@@ -169,14 +170,8 @@ pub(super) async fn discard_batch(input: Input<Nothing, MergeForm>) -> Answer<Me
 }
 
 pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
-    let new = NewTry { key: input.key()?, env: input.body.env, ..NewTry::default() };
-    input
-        .web
-        .reply(
-            &input.name,
-            &input.body.text,
-            &new,
-            (input.body.check, input.body.setup, input.body.network, input.body.merge),
-        )
-        .await
+    let key = input.key()?;
+    let ReplyForm { text, env, check, setup, network, merge, update_base } = input.body;
+    let changes = ReplyChanges { check, setup, network, merge, update_base };
+    input.web.reply(&input.name, &text, &NewTry { key, env, ..NewTry::default() }, changes).await
 }

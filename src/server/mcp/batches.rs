@@ -10,7 +10,9 @@ use leasehold::types::Batch;
 use rmcp::model::{CallToolResult, ContentBlock, Tool, ToolAnnotations};
 use serde_json::Value;
 
-use super::{LOG, Mcp, Told, findings, input_schema, lack_in, line, tool_with_schema, unfinished};
+use super::{
+    LOG, Mcp, Told, findings, input_schema, lack_in, line, stuck, tool_with_schema, unfinished,
+};
 use crate::server::access::Scope;
 use crate::server::answers::ShownBatch;
 use crate::server::batch_form::{BATCH_FIELDS, BatchForm};
@@ -116,7 +118,9 @@ impl Mcp {
         let shown = self.web.awaited_batch(&batch).await?;
         let status = Status::parse(shown.status).unwrap_or(batch.status());
         let mut text = self.summary(&batch, &shown).await?;
-        if !status.is_terminal() {
+        if let Some(earlier) = &shown.stuck_behind {
+            text += &stuck(earlier);
+        } else if !status.is_terminal() {
             text += &unfinished(&batch.id, status == Status::Running);
             text += &lack_in(&self.web.why_batch(&batch).await?);
         }

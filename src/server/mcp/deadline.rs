@@ -90,6 +90,13 @@ pub(super) fn unfinished(id: &str, is_running: bool) -> String {
     )
 }
 
+/// Says that waiting longer does not help.
+pub(super) fn stuck(earlier: &str) -> String {
+    format!(
+        "\n\nIt cannot continue until the task {earlier:.8} is merged or discarded. That task needs a reply or a decision."
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use std::future::pending;

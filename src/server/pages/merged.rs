@@ -119,7 +119,7 @@ fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: 
         @for name in &branch.earlier_versions { p.cut { "It has an earlier version of " (harmless(name)) "." } }
         (reminder)
         dl.card.take {
-            dt { "Take it" } dd { (copyable(&branch.command())) }
+            dt { (if branch.can_be_taken { "Take it" } else { "Before you take it" }) } dd { (copyable(&branch.command())) }
             dt { "Describe it" } dd { (copyable("leasehold diff --merged --description")) span.soft { " for a pull request" } }
         }
         div.outcome {

@@ -116,7 +116,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
         (timeline(report, night))
         @for (index, branch) in report.merged_branches.iter().enumerate() {
             section id=[(index == 0).then_some("ready")] {
-                h2 { "Ready " span { (branch.results.len()) } }
+                h2 { (branch.heading()) " " span { (branch.results.len()) } }
                 div.card {
                     div.entry {
                         (mark(if branch.is_sound() { "completed" } else { "attention" }))
@@ -217,6 +217,7 @@ fn result(task: &ReportedTask) -> Markup {
         @if let Some(problem) = problem { p { (with_code(&problem)) } }
         @if !output.is_empty() { pre { (output.join("\n")) } }
         @if let Some(answer) = &task.answer { p.answer { (excerpt(answer, task.needs_reply())) } }
+        @if let Some(followers) = task.followers_in_words() { p.soft { (followers) } }
         @for (command, condition) in task.advice().into_iter().filter(|(_, condition)| condition.is_some() || task.work.state == WorkState::Ready) {
             p.soft { code.copy { (harmless(&command)) } @if let Some(words) = condition { " " (words) } }
         }

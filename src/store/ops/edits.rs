@@ -10,7 +10,7 @@ use super::holding::{Held, hold_back};
 use super::tasks::load_locked;
 use super::{Operation, conversations};
 use crate::domain::QueueTime;
-use crate::domain::capability::{PAUSED, is_paused};
+use crate::domain::capability::{BEHIND, PAUSED, is_behind, is_paused};
 use crate::domain::json::{self, Map};
 use crate::domain::merge::{self, MergeRequest};
 use crate::domain::settings::{TaskSettings, When};
@@ -276,6 +276,8 @@ fn store_runs(
     let changed = changes.iter().enumerate().filter_map(|(index, (edit, row))| {
         let old_needs = row.required_capabilities.as_ref().map(|text| text.0.as_str());
         let mut needs = edit.common.needs.clone();
+        needs.retain(|token| token != BEHIND);
+        needs.extend(is_behind(old_needs).then(|| BEHIND.to_owned()));
         needs.extend(is_paused(old_needs).then(|| PAUSED.to_owned()));
         let place = match edit.common.priority {
             Some(When::NEXT) => {

@@ -9,12 +9,14 @@ use super::limits::SetLimit;
 use super::tasks::locked_status;
 use super::worktrees::{worktrees_in, worktrees_of};
 use super::{Operation, conversations};
+use crate::domain::capability::is_behind;
 use crate::domain::merge::{KIND, MergeRequest};
 use crate::domain::payload::canonical_hash;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::status::Status;
 use crate::domain::transition::Principal;
 use crate::domain::words::prefix;
+use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, lock_keys, on};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_results::dsl;
@@ -36,8 +38,13 @@ pub(super) fn join_merge(
     request: &MergeRequest,
     at: f64,
 ) -> QueryResult<()> {
-    let unfinished = join(conn, id, &request.task, request)?;
+    let unfinished = join(conn, id, request)?;
     SetLimit { name: request.limit.clone(), slots: Some(1), only_missing: true }.run(conn)?;
+    // A rebuild says nothing about any one piece of work.
+    if request.is_rebuild {
+        return pin(conn, id, request);
+    }
+    link(conn, &request.task, id)?;
     for (repair, _) in unfinished.iter().filter(|(_, kind)| request.repairs > 0 && kind != KIND) {
         let Some(status @ (Status::Queued | Status::WaitingDependency)) =
             locked_status(conn, repair)?
@@ -72,7 +79,9 @@ pub(super) fn join_repair(
     after: &mut Vec<After>,
 ) -> QueryResult<()> {
     SetLimit { name: request.repair_limit(), slots: Some(1), only_missing: true }.run(conn)?;
-    for (task_id, kind) in join(conn, id, follows, request)? {
+    let unfinished = join(conn, id, request)?;
+    link(conn, follows, id)?;
+    for (task_id, kind) in unfinished {
         if kind == KIND && after.iter().all(|after| after.task_id != task_id) {
             after.push(After { task_id, must_complete: false });
         }
@@ -80,26 +89,36 @@ pub(super) fn join_repair(
     Ok(())
 }
 
-/// Returns the id and the kind of the other unfinished tasks of the branch.
+/// Returns the id and the kind of the other unfinished tasks of the branch, except those that wait for earlier stacked work.
 fn join(
     conn: &mut AnyConn,
     id: &str,
-    follows: &str,
     request: &MergeRequest,
 ) -> QueryResult<Vec<(String, String)>> {
     lock_keys(conn, vec![&request.limit])?;
     let open = Status::ALL.into_iter().filter(|status| !status.is_terminal()).map(Status::as_str);
-    let unfinished = dsl::leasehold_results
+    let unfinished: Vec<(String, String, Option<JsonText>)> = dsl::leasehold_results
         .inner_join(schedule_runs::table.on(schedule_runs::id.eq(dsl::task_id)))
         .filter(dsl::merge_limit.eq(&request.limit))
         .filter(schedule_runs::status.eq_any(open))
-        .select((schedule_runs::id, schedule_runs::action_kind))
+        .select((
+            schedule_runs::id,
+            schedule_runs::action_kind,
+            schedule_runs::required_capabilities,
+        ))
         .load(conn)?;
     let row = (dsl::task_id.eq(id), dsl::merge_limit.eq(&request.limit));
     diesel::insert_into(dsl::leasehold_results).values(row).execute(conn)?;
-    add_row(conn, follows)?;
-    diesel::update(dsl::leasehold_results.find(follows)).set(dsl::next_id.eq(id)).execute(conn)?;
-    Ok(unfinished)
+    let free =
+        unfinished.into_iter().filter(|(.., needs)| !is_behind(needs.as_ref().map(|it| &*it.0)));
+    Ok(free.map(|(id, kind, _)| (id, kind)).collect())
+}
+
+/// Records the merge or the repair that follows a task.
+fn link(conn: &mut AnyConn, task_id: &str, next_id: &str) -> QueryResult<()> {
+    add_row(conn, task_id)?;
+    let row = dsl::leasehold_results.find(task_id);
+    diesel::update(row).set(dsl::next_id.eq(next_id)).execute(conn).map(drop)
 }
 
 /// Lets only the host with the task's branch claim its merge.

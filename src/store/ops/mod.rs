@@ -52,6 +52,7 @@ mod running_edits;
 mod schedules;
 mod selection;
 mod snapshots;
+mod stacks;
 mod state_tokens;
 mod steps;
 mod studio;
@@ -92,10 +93,10 @@ pub(crate) use announcements::{
 pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{
     AppendBatch, BatchName, BatchRow, BatchedTask, Common, EndBatch, ForgetBatches, HaltBatch,
-    Member, PlacedBatch, SubmitBatch, batch_beginning_with, batch_members, batch_names,
-    batch_notification, batches_named, count_stored_members, due_batches, find_batch_row,
-    member_ids, members_among, members_needing_attention, open_failures, read_batch,
-    recent_batches, similar_batches, wants_notification,
+    ListUpdate, Member, PlacedBatch, SubmitBatch, Withdrawal, batch_beginning_with, batch_members,
+    batch_names, batch_notification, batches_named, count_stored_members, due_batches,
+    find_batch_row, list_notes, member_ids, members_among, members_needing_attention,
+    open_failures, read_batch, recent_batches, similar_batches, wants_notification,
 };
 pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};
@@ -184,6 +185,9 @@ pub use schedules::{
 };
 pub(crate) use selection::{outlines, tasks_named, tasks_with};
 pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
+pub(crate) use stacks::{
+    Examine, Release, Watched, merges_before, pending_merges, stacked_order, watched_results,
+};
 pub(crate) use state_tokens::MarkTask;
 pub(crate) use steps::find_failed_step;
 pub use steps::{StepRecord, StoreSteps, list_steps};

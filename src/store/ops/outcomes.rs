@@ -17,7 +17,6 @@ use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::grounds::Grounds;
-use crate::domain::notation::length_in_words;
 use crate::domain::outage::MAX_HOURS;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
@@ -193,9 +192,7 @@ impl Finish {
             Outcome::Silent { exit_code } => {
                 let idle =
                     stored_settings(conn, &self.attempt.task_id)?.and_then(|all| all.idle_timeout);
-                let idle = idle.map_or("too long".into(), length_in_words);
-                let summary = format!("it wrote nothing for {idle}");
-                change.fail_or_retry(conn, &Ending::silent(&summary, *exit_code), None)?
+                change.fail_or_retry(conn, &Ending::after_silence(idle, *exit_code), None)?
             }
             Outcome::Parked { until, why, closes } => {
                 let step = failed_step(conn, &self.attempt)?;
@@ -259,6 +256,7 @@ fn unmet_ending(ending: &Ending, problem: String) -> Ending {
         unmet: found.unmet.or_else(|| Some(stored_text::unmet(&problem))),
         is_final: found.is_final,
         is_hopeless: found.is_hopeless,
+        is_unchanged: found.is_unchanged,
         diagnosis: found.diagnosis,
         // It explains why there is no further attempt.
         progress: found.progress.filter(|_| found.is_final),
@@ -363,6 +361,9 @@ impl FromRunning<'_> {
         ending: &Ending,
         place: Option<&Place<'_>>,
     ) -> QueryResult<Option<Status>> {
+        if ending.reason.grounds().is_final {
+            return self.end(conn, ending);
+        }
         let (excuse, blamed) = Excuse::of(&ending.reason);
         let is_outage = ending.reason.grounds().outage.is_some();
         let named = place.map(|place| ending.clone().at(place));
@@ -436,9 +437,6 @@ impl FromRunning<'_> {
     }
 
     fn contract_unmet(&self, conn: &mut AnyConn, unmet: &Ending) -> QueryResult<Option<Status>> {
-        if unmet.reason.grounds().is_final {
-            return self.end(conn, unmet);
-        }
         let status = self.fail_or_retry(conn, unmet, None)?;
         if status == Some(Status::RetryWait) {
             // All steps succeeded, so the next attempt must run them again.

@@ -27,7 +27,8 @@ use crate::store::schema::{
 
 const CHUNK: usize = 500;
 
-#[derive(Debug, Default, Queryable)]
+#[derive(Debug, Default, Queryable, Selectable)]
+#[diesel(table_name = crate::store::schema::leasehold_results)]
 struct Link {
     task_id: String,
     next_id: Option<String>,
@@ -44,9 +45,8 @@ impl Links {
         let mut links = HashMap::new();
         while !ids.is_empty() {
             let chunk = ids.split_off(ids.len().saturating_sub(CHUNK));
-            for link in
-                dsl::leasehold_results.filter(dsl::task_id.eq_any(chunk)).load::<Link>(conn)?
-            {
+            let rows = dsl::leasehold_results.filter(dsl::task_id.eq_any(chunk));
+            for link in rows.select(Link::as_select()).load::<Link>(conn)? {
                 ids.extend(
                     link.next_id
                         .clone()
@@ -304,6 +304,8 @@ pub(crate) struct Sequel {
     pub next: Option<(ReasonCode, Submit)>,
     /// The new tip of the merged branch, and the ids of the tasks that it holds.
     pub merged: Option<(String, Vec<String>)>,
+    /// The stacked task that it has merged. Workers keep the branch current while it offers that.
+    pub watched: Option<String>,
     pub discard: Option<Discard>,
     /// Whether the task gets no merge, because it needs attention.
     pub is_held_back: bool,
@@ -332,6 +334,10 @@ impl Sequel {
                     .set(dsl::merged_tip.eq(tip))
                     .execute(conn)?;
             }
+        }
+        if let Some(id) = &self.watched {
+            let unexamined = (dsl::examined_tips.eq(""), dsl::rebuilt_on.eq(None::<String>));
+            diesel::update(dsl::leasehold_results.find(id)).set(unexamined).execute(conn)?;
         }
         if self.is_held_back {
             add_row(conn, task_id)?;

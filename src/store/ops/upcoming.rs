@@ -4,6 +4,7 @@ use super::accounts::admit_probes;
 use super::claims::{Outstanding, WAITING, busy};
 use super::pauses::list_pauses;
 use super::quotas;
+use crate::domain::capability::BEHIND;
 use crate::domain::claim_plan::Offer;
 use crate::domain::json::{self, Value};
 use crate::domain::pause::Pauses;
@@ -44,7 +45,8 @@ fn any_fires(conn: &mut AnyConn, offer: &Offer, pauses: &Pauses, end: f64) -> Qu
     Ok(tasks.any(|ScheduledTask { spec, .. }| {
         let (kind, target) = (&spec.action_kind, &spec.execution_target);
         let command = spec.args.get("action_command").and_then(Value::as_str).unwrap_or_default();
-        let needs = json::dumps(&spec.required_capabilities);
+        let needs = Vec::from_iter(spec.required_capabilities.iter().filter(|it| *it != BEHIND));
+        let needs = json::dumps(&needs);
         !pauses.hold(kind, target)
             && offer.allows(command, Some(&needs))
             && offer.serves(kind, Some(&needs), Some(target)).is_some()

@@ -9,6 +9,7 @@ use super::dependencies::{Awaited, awaited};
 use super::limits::next_opening;
 use super::outbox::UNSENT;
 use super::quotas::BOUNDED;
+use super::stacks::{WATCHED, behind};
 use super::tasks::locked_status;
 use crate::domain::compat::stored_text::UNREADABLE_SCHEDULE;
 use crate::domain::reason::{Reason, ReasonCode};
@@ -22,8 +23,8 @@ use crate::store::fragments::{Condition, Kept, QUEUED};
 use crate::store::moment::Moment;
 use crate::store::prelude::*;
 use crate::store::schema::{
-    dispatch_outbox, leasehold_batches, leasehold_limits, leasehold_quotas, leasehold_schedules,
-    leasehold_tasks, leasehold_workers, schedule_runs,
+    dispatch_outbox, leasehold_batches, leasehold_limits, leasehold_quotas, leasehold_results,
+    leasehold_schedules, leasehold_tasks, leasehold_workers, schedule_runs,
 };
 
 const PAGE_ROWS: i64 = 500;
@@ -83,6 +84,8 @@ pub struct Glance {
     /// Whether a worker could not read a cron expression, and may have postponed a firing.
     has_unread_schedules: bool,
     has_due_batches: bool,
+    /// Whether a stacked task waits to be released, or a merged branch has stacked work.
+    pub(crate) has_stacks: bool,
     first_queued: Option<String>,
     first_unsent: Option<f64>,
 }
@@ -159,6 +162,14 @@ pub fn glance(worker_id: String) -> impl Query<Output = Glance> {
                     .filter(Condition(UNREADABLE_SCHEDULE)),
             ),
             exists(leasehold_batches::table.filter(DUE)),
+            exists(runs::schedule_runs.select(runs::id).filter(behind(conn)))
+                // With EXISTS, PostgreSQL would scan a table that it has analyzed while it was empty.
+                .or(leasehold_results::table
+                    .select(leasehold_results::task_id)
+                    .filter(WATCHED)
+                    .order(leasehold_results::task_id)
+                    .single_value()
+                    .is_not_null()),
             runs::schedule_runs
                 .select(runs::id)
                 .filter(QUEUED)

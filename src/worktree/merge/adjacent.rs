@@ -12,7 +12,11 @@ type Hunk<'a> = (Range<usize>, &'a [&'a [u8]]);
 impl Repository {
     /// As [`Repository::apply`], but a removal may touch a change of the other side.
     pub(super) fn apply_closely(&self, onto: &str, from: &str, to: &str) -> Result<Merged> {
-        let merged = self.apply(onto, from, to)?;
+        self.resolve_removals(self.apply(onto, from, to)?)
+    }
+
+    /// Resolves a merge whose only conflicts are removals that touch a change of the other side.
+    pub(super) fn resolve_removals(&self, merged: Merged) -> Result<Merged> {
         if merged.stages.is_empty() {
             return Ok(merged);
         }

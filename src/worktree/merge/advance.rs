@@ -52,6 +52,11 @@ impl Tree {
         if let Some(verdict) = repository.hindrance(candidate) {
             return Ok(verdict);
         }
+        if let Some(erased) = &candidate.erased
+            && repository.is_published(erased)?
+        {
+            return Ok(Verdict::Moved(format!("{name} was pushed or taken during the check")));
+        }
         // The reflog gets no entry for a branch that stays.
         let commit = match old.as_ref() == Some(commit) {
             true => repository.commit(
@@ -62,7 +67,15 @@ impl Tree {
             false => commit.clone(),
         };
         repository.move_merged(candidate, Some(&commit), &checked)?;
-        let action = if request.is_revert { "reverted in" } else { "merged into" };
+        let action = if candidate.erased.is_some() {
+            "removed from"
+        } else if request.is_revert {
+            "reverted in"
+        } else if request.is_rebuild {
+            "rebuilt"
+        } else {
+            "merged into"
+        };
         Ok(Verdict::Done(format!("{action} {name}; {checked}")))
     }
 

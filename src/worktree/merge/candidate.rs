@@ -1,11 +1,14 @@
 //! Builds the commit that a merge proposes for the merged branch.
 
+use indexmap::IndexSet;
+
 use super::evidence::Discarded;
 use super::ledger::{BASE, Entry, Target, UNCHECKED, entries_in, trailer};
 use super::locating::in_files;
 use super::repository::{Merged, Repository};
 use crate::domain::merge::{Candidate, Checked, MergeRequest, Verdict, Work};
-use crate::domain::title::{TASK_TRAILER, commit_message};
+use crate::domain::options::TaskOptions;
+use crate::domain::title::{TASK_TRAILER, TRAILER, commit_message};
 use crate::domain::work::ids::CommitId;
 use crate::domain::work::taken::Uptake;
 use crate::worktree::Result;
@@ -30,13 +33,15 @@ pub(super) struct Combined {
 
 impl Repository {
     /// `foundations` has the nearest first. With `is_idle`, commits after the task's own are the user's and count too.
+    /// `stacked` are the ids of the stacked tasks that merged branches offer.
     pub(crate) fn candidate(
         &self,
         request: MergeRequest,
         work: &Work,
         foundations: &[Foundation],
         is_idle: bool,
-        squashes: bool,
+        options: &TaskOptions,
+        stacked: &[String],
     ) -> Result<Candidate> {
         let mut target = self.target(&request.base_branch)?;
         let name = request.merged_branch();
@@ -49,19 +54,23 @@ impl Repository {
             base: target.base.to_string(),
             work: if is_requested && is_idle { self.extended(work)? } else { work.clone() },
             held_before: target.task_ids(),
-            accepts_doubts: is_requested || is_doubtful,
+            accepts_doubts: is_requested || is_doubtful || request.is_rebuild,
             request,
             ..Candidate::default()
         };
         candidate.work.description.subject = self.subject_of(work)?;
         let verdict = match self.objection(&target.base_branch) {
             Some((why, advice)) => Some(Verdict::Refused(format!("{why}; {advice}"))),
-            None if candidate.request.is_revert => self.take_out(&mut candidate, &mut target)?,
-            None => self.put_in(&mut candidate, &mut target, foundations, squashes)?,
+            None if candidate.request.is_revert => {
+                self.take_out(&mut candidate, &mut target, stacked)?
+            }
+            None if candidate.request.is_rebuild => self.rebuild(&mut candidate, &mut target)?,
+            None => self.put_in(&mut candidate, &mut target, foundations, options)?,
         };
         let is_unchanged = target.tip.as_deref() == Some(&candidate.commit);
+        let state = if candidate.request.is_rebuild { "rebuilt" } else { "already in" };
         let done =
-            checked.filter(|_| is_unchanged).map(|it| format!("already in {name}; {}", it.text()));
+            checked.filter(|_| is_unchanged).map(|it| format!("{state} {name}; {}", it.text()));
         candidate.verdict = verdict
             .or(done.map(Verdict::Done))
             .or_else(|| self.checked_out(&name).map(Verdict::CheckedOut));
@@ -74,12 +83,28 @@ impl Repository {
         Ok(candidate)
     }
 
+    /// Takes in the base's new commits, and no work.
+    fn rebuild(&self, candidate: &mut Candidate, target: &mut Target) -> Result<Option<Verdict>> {
+        if target.tip.is_none() {
+            let name = candidate.request.merged_branch();
+            return Ok(Some(Verdict::Done(format!("{name} has no work left"))));
+        }
+        match self.with_base(target)? {
+            Some(commit) => {
+                candidate.start.clone_from(&commit);
+                candidate.commit = commit;
+            }
+            None => candidate.is_stale = true,
+        }
+        Ok(None)
+    }
+
     fn put_in(
         &self,
         candidate: &mut Candidate,
         target: &mut Target,
         foundations: &[Foundation],
-        squashes: bool,
+        options: &TaskOptions,
     ) -> Result<Option<Verdict>> {
         if candidate.request.is_restored {
             candidate.work.head = self.restore(&candidate.work)?;
@@ -118,6 +143,8 @@ impl Repository {
         if let Some((Foundation { work: Work { name, .. }, .. }, why)) = discarded.or(doubtful) {
             return refused(format!("it builds on {name}, which {why}; merge that first"));
         }
+        // It may have started from work that is discarded now. Conflict markers would bring those lines back.
+        let merged = if options.stack { self.resolve_removals(merged)? } else { merged };
         if !merged.is_clean {
             let words = self.conflict_in_words(target, work, &merged.conflicts())?;
             return Ok(Some(Verdict::Conflict(words)));
@@ -130,7 +157,7 @@ impl Repository {
             ))));
         }
         let has_parent = has_history
-            && !squashes
+            && !options.squash
             && request.repairs == 0
             && !self.has_edited_merge(&start, &work.head)?;
         let (mut commit, mut works) = (start.clone(), Vec::new());
@@ -177,8 +204,9 @@ impl Repository {
             return Ok(onto.into());
         };
         let trailers: String = works.iter().map(trailer).collect();
+        let credits = if has_parent { String::new() } else { self.credits(&works)? };
         let trailers = format!(
-            "{TASK_TRAILER}{task_id}\n{trailers}{BASE}{}\n{}",
+            "{credits}{TASK_TRAILER}{task_id}\n{trailers}{BASE}{}\n{}",
             target.base,
             if is_unchecked { UNCHECKED } else { "" }
         );
@@ -191,6 +219,28 @@ impl Repository {
             works.into_iter().map(|work| Entry { change: change.clone(), ..Entry::of(work) }),
         );
         Ok(commit)
+    }
+
+    /// The sign-offs and the co-authors in the work's own commits, as trailers. A project may reject a commit without them.
+    fn credits(&self, works: &[Work]) -> Result<String> {
+        let format = "--format=%(trailers:key=Signed-off-by,key=Co-authored-by,unfold)";
+        let mut credits = IndexSet::new();
+        for work in works {
+            let bases = work.earlier.iter().chain([work]).map(|version| &*version.base);
+            let log = [
+                "log",
+                "--first-parent",
+                "--reverse",
+                "--ignore-missing",
+                format,
+                &work.head,
+                "--not",
+            ];
+            let log = self.ask(&Vec::from_iter(log.into_iter().chain(bases).chain(["--"])))?;
+            let lines = log.lines().filter(|line| !line.is_empty() && !line.contains(TRAILER));
+            credits.extend(lines.map(|line| format!("{line}\n")));
+        }
+        Ok(credits.into_iter().collect())
     }
 
     /// The subject that its agent has proposed, or else that of the only commit in its first version, if the task made that itself.

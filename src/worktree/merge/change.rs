@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use super::ledger::Target;
+use super::ledger::{Entry, Target, entries_in};
 use super::repository::Repository;
 use crate::domain::merge::{Work, merged_branch};
 use crate::domain::title::TASK_TRAILER;
-use crate::domain::work::ids::CommitId;
+use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::Worktree;
 use crate::worktree::Result;
 use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point, since};
@@ -58,6 +58,7 @@ impl Record {
         }
         let repository = Repository::new(git.clone(), self.common_dir.clone(), &self.repository)?;
         let known = Work {
+            tree_id: WorkId::new(&self.tree_id),
             base: CommitId::new(&self.base),
             head: CommitId::new(before),
             branch: self.branch.clone(),
@@ -137,6 +138,34 @@ impl Repository {
                 start = self.commit(&self.merge(None, sides)?.files, &sides, "Base of a diff")?;
             }
         }
+        let start = self.without_earlier_turns(start, &known.tree_id, bases[0])?;
         Ok(Some(start).filter(|start| *start != first))
+    }
+
+    /// Work that has taken in the merged branch has its own earlier turns in its base. They belong in its diff until they are taken.
+    fn without_earlier_turns(
+        &self,
+        start: String,
+        tree_id: &WorkId,
+        base_branch: &str,
+    ) -> Result<String> {
+        let Some(base) = self.branches.get(base_branch).filter(|_| self.can_merge) else {
+            return Ok(start);
+        };
+        let mut own = entries_in(&self.log(&start, [&base.tip, &base.tip])?).0;
+        own.retain(|entry| entry.work.tree_id == *tree_id);
+        if own.is_empty() {
+            return Ok(start);
+        }
+        let mut files = start.clone();
+        for Entry { change: [before, after], .. } in own.iter().rev() {
+            let merged = self.apply_closely(&files, after, before)?;
+            // Later work has rewritten those lines.
+            if !merged.is_clean {
+                return Ok(start);
+            }
+            files = merged.files;
+        }
+        self.commit(&files, &[&start], "Base of a diff")
     }
 }

@@ -100,7 +100,7 @@ impl Repository {
 
     /// The commit after which the work is new to `other`. A squash has the content of earlier versions and of base tasks without
     /// their commits, so git's own merge base would be too early.
-    fn start_of_change(&self, other: &str, work: &Work) -> Result<Option<String>> {
+    pub(super) fn start_of_change(&self, other: &str, work: &Work) -> Result<Option<String>> {
         if let Some(earlier) = self.version_in(work, other)?
             && !self.lacks(other, &earlier)?
             && !self.is_ancestor(other, &work.head)?

@@ -8,11 +8,13 @@
 mod adjacent;
 mod advance;
 mod candidate;
+mod catch_up;
 mod change;
 mod commits;
 mod content;
 mod discard;
 mod edits;
+mod erase;
 mod evidence;
 mod ledger;
 mod locating;
@@ -25,11 +27,13 @@ mod revert;
 mod summary;
 
 pub(crate) use candidate::Foundation;
+pub(crate) use catch_up::CatchUp;
 pub(crate) use change::live_diff;
 pub(crate) use commits::Logged;
+pub use erase::{PUBLISHED, USERS_REFERENCES};
 pub use ledger::REBASED;
 pub(crate) use ledger::Target;
 pub(crate) use locating::{BranchFacts, Search};
 pub(crate) use replay::{Omitted, Replayed};
 pub(crate) use repository::Repository;
-pub(crate) use summary::{BranchSummary, Misfit, Seat};
+pub(crate) use summary::{BranchSummary, Misfit, Seat, Tips};

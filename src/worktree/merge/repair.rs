@@ -5,13 +5,13 @@ use std::fs::{self, File};
 use std::os::unix::ffi::OsStrExt;
 use std::sync::Arc;
 
-use super::candidate::Foundation;
+use super::catch_up::CatchUp;
 use super::discard::draft_reference;
 use super::repository::{Repository, path_of};
 use crate::domain::merge::Work;
 use crate::domain::title::TASK_TRAILER;
-use crate::domain::work::ids::{CommitId, WorkId};
 use crate::process::temp_file::OwnedFile;
+use crate::worktree::open::Session;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Merging, Tree};
 use crate::worktree::{Result, listed};
@@ -20,11 +20,10 @@ impl Tree {
     /// Finds what the attempt must merge: what an earlier one has left unresolved, or for a repair the merged branch.
     pub(in crate::worktree) fn plan_repair(
         &mut self,
-        earlier: &Work,
-        base_branch: &str,
-        foundations: &[Foundation],
-        is_repair: bool,
+        session: &Session,
+        catch_up: Option<CatchUp>,
     ) -> Result<()> {
+        let Session { work: earlier, base_branch, foundations, is_repair, .. } = session;
         let (git, reference) = (self.repository_git(), draft_reference(&self.record.tree_id));
         let is_current = git.resolve(&format!("{reference}^"))?.as_ref() == Some(&self.record.head);
         let drafted = git.resolve(&format!("{reference}^2"))?.filter(|_| is_current);
@@ -32,7 +31,7 @@ impl Tree {
             return Ok(());
         }
         let repository = Repository::of(self)?;
-        let (mut target, record) = (repository.target(base_branch)?, &self.record);
+        let mut target = repository.target(base_branch)?;
         let onto = match drafted.clone() {
             Some(onto) => onto,
             None => {
@@ -40,14 +39,7 @@ impl Tree {
                 updated.or(target.tip.as_deref().map(Into::into)).unwrap_or_default()
             }
         };
-        let work = Work {
-            name: "this task".into(),
-            tree_id: WorkId::new(&record.tree_id),
-            base: CommitId::new(&record.base),
-            head: CommitId::new(&record.head),
-            earlier: earlier.earlier.clone(),
-            ..Work::default()
-        };
+        let work = Work { earlier: earlier.earlier.clone(), branch: None, ..self.work() };
         let work = repository.remainder(&target, &work)?;
         let merged = repository.combine(&target, &onto, &work, foundations, true)?.merged;
         let mut conflicts = merged.conflicts();
@@ -68,8 +60,15 @@ impl Tree {
             }
         }
         works.push(work);
-        let mut merging =
-            Merging { works, onto, conflicts, files: merged.files, stages: merged.stages };
+        let mut merging = Merging {
+            works,
+            onto,
+            conflicts,
+            files: merged.files,
+            stages: merged.stages,
+            keeps_base: catch_up == Some(CatchUp::Base),
+            ..Merging::default()
+        };
         if drafted.is_some() {
             merging.files = repository.files_of(&reference)?;
             let unresolved = self.markers(&merging, &merging.files)?;
@@ -84,14 +83,19 @@ impl Tree {
         self.record.merging.as_ref().is_some_and(|merging| !merging.conflicts.is_empty())
     }
 
-    /// Leaves the tree as `git merge --no-commit` would. An agent's sandbox may not write to git's files.
+    /// Leaves the tree as `git merge --no-commit` would, or at the commit of a finished merge. An agent's sandbox may not write to git's files.
     pub(crate) fn start_repair(&self) -> Result<()> {
-        let Some(Merging { onto, files, stages, .. }) = &self.record.merging else { return Ok(()) };
+        let Some(Merging { onto, files, stages, commit, .. }) = &self.record.merging else {
+            return Ok(());
+        };
         let (git, head) = (self.git()?, &self.record.head);
         // Otherwise the agent's own commit could put markers on the branch.
         git.run(["update-ref", "--no-deref", "HEAD", head])?;
         git.run(["read-tree", "--reset", "-u", files])?;
         // After the files, or a crash could leave a merge that drops the other side.
+        if let Some(commit) = commit {
+            return git.run(["update-ref", "--no-deref", "HEAD", commit]).map(drop);
+        }
         if onto != &self.record.base {
             let git_dir = self.record.git_dir(&self.path);
             fs::write(git_dir.join("MERGE_HEAD"), format!("{onto}\n"))?;
@@ -108,7 +112,7 @@ impl Tree {
 
     /// Names the files that still have conflict markers.
     pub(crate) fn unresolved(&self) -> Result<Option<String>> {
-        let Some(merging) = &self.record.merging else { return Ok(None) };
+        let Some(merging) = self.record.open_merge() else { return Ok(None) };
         let files = Snapshot::take(&self.path, &self.record)?.files;
         Ok(listed(self.markers(merging, &files)?))
     }
@@ -133,6 +137,9 @@ impl Tree {
     /// Ends the merge of an attempt whose files are in `commit`. Returns the new tip of the task's branch.
     pub(in crate::worktree) fn end_repair(&mut self, mut commit: String) -> Result<String> {
         let Some(merging) = self.record.merging.clone() else { return Ok(commit) };
+        if merging.commit.is_some() {
+            return self.end_catch_up(&merging, commit);
+        }
         let (repository, head) = (Repository::of(self)?, self.record.head.clone());
         let (git, onto) = (self.git()?, &merging.onto);
         // The agent may have aborted the merge.
@@ -146,7 +153,9 @@ impl Tree {
                 let undone = listed(undone).map(|it| format!("it removed the work of {it}"));
                 let one_sided = self.one_sided(&repository, &merging, &commit)?;
                 self.record.warnings.extend(one_sided.or(undone));
-                self.record.base.clone_from(onto);
+                if !merging.keeps_base {
+                    self.record.base.clone_from(onto);
+                }
             }
             if commit != head {
                 self.drop_draft()?;
@@ -176,13 +185,20 @@ impl Tree {
                     &draft,
                 ])?;
             }
-            // In this order, a crash cannot leave a merge that drops the other side.
-            git.run(["update-ref", "--no-deref", "HEAD", &head])?;
-            git.run(["read-tree", "--reset", "-u", &head])?;
-            head
+            self.back_to_head()?
         };
         self.record.merging = None;
         Ok(commit)
+    }
+
+    /// Undoes a merge in the tree, and returns the commit that it had before.
+    pub(super) fn back_to_head(&self) -> Result<String> {
+        let git = self.git()?;
+        let head = &self.record.head;
+        // In this order, a crash cannot leave a merge that drops the other side.
+        git.run(["update-ref", "--no-deref", "HEAD", head])?;
+        git.run(["read-tree", "--reset", "-u", head])?;
+        Ok(head.clone())
     }
 
     /// Warns of conflicts that were resolved by dropping a change. No check may notice, and its task would count as merged.

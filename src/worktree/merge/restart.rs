@@ -88,7 +88,7 @@ impl Tree {
         Ok(())
     }
 
-    fn move_to(
+    pub(super) fn move_to(
         &mut self,
         repository: &Repository,
         work: &Work,

@@ -13,11 +13,13 @@ use crate::worktree::diff::fork_point;
 use crate::worktree::{Result, listed};
 
 impl Repository {
-    /// The base's new commits stay out, so that a discard can end a conflict with them.
+    /// The base's new commits stay out, so that a discard can end a conflict with them. `stacked` are the ids of the stacked
+    /// tasks that merged branches offer.
     pub(super) fn take_out(
         &self,
         candidate: &mut Candidate,
         target: &mut Target,
+        stacked: &[String],
     ) -> Result<Option<Verdict>> {
         let work = &candidate.work;
         let uptake = self.uptake_of_held(target, work)?;
@@ -45,17 +47,38 @@ impl Repository {
             return Ok(Some(Verdict::Refused(format!("its revert {words}; {advice}"))));
         }
         candidate.advice = self.way_through(target, work, None)?;
+        let may_erase = self.offers_only(target, stacked)?;
+        let erased = if may_erase { self.erase(target, &tip, work)? } else { None };
+        candidate.commit = match &erased {
+            Some(erased) => erased.tip.clone(),
+            None => self.revert(target, &tip, work, merged.files)?,
+        };
+        candidate.erased = erased.map(|erased| erased.first);
+        candidate.start = tip;
+        target.entries.retain(|entry| entry.work.tree_id != work.tree_id);
+        Ok(None)
+    }
+
+    /// Whether all work that the merged branch offers is of these tasks.
+    fn offers_only(&self, target: &Target, task_ids: &[String]) -> Result<bool> {
+        for work in target.works().filter(|work| task_ids.iter().all(|id| **id != *work.task_id)) {
+            if self.uptake_of_held(target, work)? == Uptake::Untouched {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Commits `files`, which are those of `tip` without the work.
+    fn revert(&self, target: &Target, tip: &str, work: &Work, files: String) -> Result<String> {
         let subject = work.description.subject.as_ref().unwrap_or(&work.description.title);
         let message = commit_message(
             &format!("Revert \"{}\"", at_most(subject, 63)),
             &format!("{} was discarded.", work.name),
             &format!("{REVERT}{}", work.tree_id),
         );
-        let files = self.settle_shared(target, &tip, &work.tree_id, merged.files)?;
-        let commit = self.commit(&files, &[&self.with_trailers(target, &tip)?], &message)?;
-        target.entries.retain(|entry| entry.work.tree_id != work.tree_id);
-        (candidate.start, candidate.commit) = (tip, commit);
-        Ok(None)
+        let files = self.settle_shared(target, tip, &work.tree_id, files)?;
+        self.commit(&files, &[&self.with_trailers(target, tip)?], &message)
     }
 
     /// Reverts the work of these sessions, newest first, up to the first conflict.
@@ -98,7 +121,7 @@ impl Repository {
 
     /// Corrects a revert for changes that several tasks have made. Only the first one's merge commit has them, and they must stay
     /// until the last one goes.
-    fn settle_shared(
+    pub(super) fn settle_shared(
         &self,
         target: &Target,
         tip: &str,

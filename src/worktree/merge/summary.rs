@@ -4,12 +4,14 @@ use std::path::Path;
 
 use super::ledger::Target;
 use super::repository::Repository;
-use crate::domain::merge::{Checked, MERGED_PREFIX, Work};
+use crate::domain::merge::{Checked, MERGED_PREFIX, Work, merged_branch};
 use crate::domain::work::advice::Destination;
 use crate::domain::work::taken::Uptake;
 use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
 use crate::worktree::diff::between;
+use crate::worktree::git::Git;
+use crate::worktree::origin::TIMEOUT;
 
 #[derive(Debug, Clone)]
 pub(crate) struct BranchSummary {
@@ -33,6 +35,43 @@ pub(crate) enum Misfit {
     LegacyRepair,
     Conflicts,
     LacksNewCommits,
+}
+
+impl Misfit {
+    /// Whether the branch must be rebuilt before it can be taken.
+    pub fn needs_rebuild(self) -> bool {
+        self != Misfit::LacksNewCommits
+    }
+}
+
+/// Where a base and its merged branch are.
+#[derive(Debug)]
+pub(crate) struct Tips {
+    /// It stays the same until one of them moves, or the merged branch is checked out or left.
+    pub listing: String,
+    /// `None` if the base is gone.
+    pub base: Option<String>,
+    pub is_checked_out: bool,
+}
+
+impl Tips {
+    /// Runs git only once, since workers ask this at each tick.
+    pub(crate) fn read(checkout: &str, base_branch: &str) -> Result<Tips> {
+        let [base, merged] =
+            [base_branch, &merged_branch(base_branch)].map(|name| format!("refs/heads/{name}"));
+        let format = "--format=%(refname) %(objectname) %(if)%(worktreepath)%(then)used%(end)";
+        let listed =
+            Git::at(checkout).timeout(TIMEOUT).text(["for-each-ref", format, &base, &merged])?;
+        let of =
+            |name: &str| listed.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
+        let base = of(&base).and_then(|fields| fields.split(' ').next());
+        let merged = of(&merged).unwrap_or_default().trim_end();
+        Ok(Tips {
+            listing: format!("{} {merged}", base.unwrap_or_default()),
+            base: base.map(Into::into),
+            is_checked_out: merged.ends_with(" used"),
+        })
+    }
 }
 
 /// The checkout in which the reader of advice runs git.

@@ -23,8 +23,8 @@ use crate::guardian::LogStream;
 use crate::off_thread::off_thread;
 use crate::store::Lane;
 use crate::store::ops::{
-    AgentReport, CloseLimit, Discard, Outcome, Sequel, find_conversation, has_open_reply,
-    list_limits,
+    AgentReport, CloseLimit, Discard, Outcome, Sequel, find_conversation, find_settings,
+    has_open_reply, list_limits,
 };
 use crate::worktree::Record;
 
@@ -122,6 +122,9 @@ async fn after_merge(
         // Once the branch has moved, a cancel or a kill has come too late.
         Next::Finish => {
             sequel.merged = Some((candidate.commit.clone(), candidate.held.clone()));
+            if !request.is_revert && !request.is_rebuild && is_stacked(services, attempt).await {
+                sequel.watched = Some(request.task.clone());
+            }
             let mut warnings = record.warnings.clone();
             if request.is_revert {
                 let task_ids =
@@ -162,6 +165,11 @@ async fn after_merge(
         }
     };
     Some(sequel)
+}
+
+async fn is_stacked(services: &Services, attempt: &Attempt) -> bool {
+    let stored = services.read(|| find_settings(attempt.task_id.clone())).await;
+    stored.is_some_and(|stored| stored.settings.is_ok_and(|settings| settings.options().stack))
 }
 
 /// Whether the work has a session, in which the user has not replied meanwhile.

@@ -16,7 +16,7 @@ use crate::launch::merge_check::MergeCheck;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
     StoredResult, description_of, find_settings, find_task, foundations, has_open_reply,
-    stored_results, worktrees_of,
+    stored_results, watched_results, worktrees_of,
 };
 use crate::worktree::{Foundation, Repository, Search, Session, WorktreeError};
 
@@ -121,19 +121,26 @@ pub(in crate::actors::executor) async fn plan(
             .read(|| description_of(work.task_id.to_string(), merged.map(ToString::to_string)))
             .await;
     }
-    let (checkout, squashes) = (tree.repository.clone(), settings.options().squash);
+    let checkout = tree.repository.clone();
+    let options = settings.options();
+    let mut stacked = Vec::new();
+    if request.is_revert {
+        stacked.extend(services.read(watched_results).await.into_iter().map(|it| it.task_id));
+    }
     let build = move || {
         Repository::open(&checkout, path.as_deref())?.candidate(
             request,
             &work,
             &foundations,
             is_idle,
-            squashes,
+            &options,
+            &stacked,
         )
     };
     let candidate = off_thread(build).await.map_err(WorktreeError::from).flatten();
     let mut candidate = candidate.map_err(|error| failure(SPAWN_ERROR, &error))?;
     if candidate.request.accepted.is_none()
+        && !candidate.request.is_rebuild
         && let Some(id) = merged_original(services, &candidate).await
     {
         let id = short_id(&id);

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 
-use leasehold::client::NewBatch;
+use leasehold::client::{NewBatch, TodoList};
 use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::json::Value;
 use leasehold::domain::notation::excerpt;
@@ -89,6 +89,18 @@ impl Plan {
         let warnings = plan.batch.warnings_with(|name| std::env::var_os(name).is_some());
         warnings.iter().for_each(|warning| failure::warn(warning));
         Ok(plan)
+    }
+
+    /// The batch of `todo`.
+    pub(crate) fn of_list(
+        mut template: NewTask,
+        list: TodoList,
+        options: &BatchOptions,
+        settings: &SettingsOptions,
+        check: ProgramCheck<'_>,
+    ) -> Result<Plan, Failure> {
+        let context = Context::take(&mut template, settings);
+        Plan::of_rows(options.limited(NewBatch::of_list(template, list)?), context, check)
     }
 
     /// Plans a batch whose parameters are known. `directory` has a placeholder, and is relative to the template's `cwd`.

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use leasehold::client::NewBatch;
+use leasehold::client::{Appended, NewBatch};
 use leasehold::domain::status::Status;
 use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, Queue};
@@ -24,39 +24,48 @@ impl QueueOptions {
         mut batch: NewBatch,
         labels: &Labels,
     ) -> Result<ExitCode, Failure> {
-        let snapshot = environment::save(&queue, &self.state, &mut batch.template.settings)?;
-        let tracker = Tracker::of_change("queuing", "queued");
-        let appended =
-            tracker.on(&queue).append_batch(batch.clone(), self.batch.append_by.as_deref()).await;
-        queue.release(snapshot).await;
-        drop(tracker);
-        let appended = appended.map_err(|error| labels.explain(error))?;
+        let appended = self.store_rows(&queue, &mut batch, labels).await?;
         if !self.follow && !out::is_terminal() {
             out::print(&format!("{}\n", appended.id))?;
         }
         failure::say(&appended.in_words());
         appended.warnings().iter().for_each(|warning| failure::say(warning));
-        let (stored, before) =
-            (queue.batch(&appended.id).await?, u32::try_from(appended.added.start - 1)?);
-        let added =
-            queue.batch_tasks(&stored, &[], before, u32::try_from(appended.added.len())?).await?;
+        let added = added_tasks(&queue, &appended).await?;
         if let Some(first) = added.first() {
+            let stored = queue.batch(&appended.id).await?;
             queue.chain_warning(&stored).await.iter().flatten().for_each(|it| failure::warn(it));
             self.advise(&queue, &batch).await;
-            let ids = Vec::from_iter(added.iter().map(|task| &task.task_id));
-            say_base(&queue, &ids, &self.batch.files()).await;
-            say_why_batch_waits(&queue, &first.task_id, &stored.name).await;
+            say_base(&queue, &added, &self.batch.files()).await;
+            say_why_batch_waits(&queue, first, &stored.name).await;
         }
-        if before == 0 && appended.known.is_empty() {
-            warn_of_repeats(&queue, &batch, &stored.id).await;
-            return self.finish(queue, &stored.id).await;
+        if appended.added.start == 1 && appended.known.is_empty() {
+            warn_of_repeats(&queue, &batch, &appended.id).await;
+            return self.finish(queue, &appended.id).await;
         }
-        // An earlier day's failure must not fail today's command.
-        let unfinished =
-            appended.known.into_iter().filter(|row| !row.status.is_some_and(Status::is_terminal));
-        let ids = Vec::from_iter(
-            unfinished.map(|row| row.task.id).chain(added.into_iter().map(|it| it.task_id)),
-        );
+        self.finish_rows(&queue, [unfinished_tasks(&appended), added].concat()).await
+    }
+
+    /// Appends a batch with the environment of this shell.
+    pub(in crate::cli::commands) async fn store_rows(
+        &self,
+        queue: &Queue,
+        batch: &mut NewBatch,
+        labels: &Labels,
+    ) -> Result<Appended, Failure> {
+        let snapshot = environment::save(queue, &self.state, &mut batch.template.settings)?;
+        let tracker = Tracker::of_change("queuing", "queued");
+        let appended =
+            tracker.on(queue).append_batch(batch.clone(), self.batch.append_by.as_deref()).await;
+        queue.release(snapshot).await;
+        appended.map_err(|error| labels.explain(error))
+    }
+
+    /// Follows these tasks or waits for them, if a flag asks for that.
+    pub(in crate::cli::commands) async fn finish_rows(
+        &self,
+        queue: &Queue,
+        ids: Vec<String>,
+    ) -> Result<ExitCode, Failure> {
         for id in ids.iter().filter(|_| self.follow) {
             let code = follow::to_end(queue.clone(), id, &self.state).await?;
             // The user has interrupted it.
@@ -64,10 +73,10 @@ impl QueueOptions {
                 return Ok(code);
             }
         }
-        match (self.wait || self.follow) && !ids.is_empty() {
-            true => wait::for_all(&queue, ids).await,
-            false => Ok(ExitCode::SUCCESS),
+        if (self.wait || self.follow) && !ids.is_empty() {
+            return wait::for_all(queue, ids).await;
         }
+        Ok(ExitCode::SUCCESS)
     }
 
     pub(super) async fn preview_append(
@@ -87,4 +96,26 @@ impl QueueOptions {
         appended.warnings().iter().for_each(|warning| failure::say(warning));
         Ok(ExitCode::SUCCESS)
     }
+}
+
+/// The ids of the new tasks.
+pub(in crate::cli::commands) async fn added_tasks(
+    queue: &Queue,
+    appended: &Appended,
+) -> Result<Vec<String>, Failure> {
+    if appended.added.is_empty() {
+        return Ok(Vec::new());
+    }
+    let stored = queue.batch(&appended.id).await?;
+    let before = u32::try_from(appended.added.start - 1)?;
+    let added =
+        queue.batch_tasks(&stored, &[], before, u32::try_from(appended.added.len())?).await?;
+    Ok(added.into_iter().map(|task| task.task_id).collect())
+}
+
+/// The ids of the known rows that a wait covers. An earlier day's failure must not fail today's command.
+pub(in crate::cli::commands) fn unfinished_tasks(appended: &Appended) -> Vec<String> {
+    let unfinished =
+        appended.known.iter().filter(|row| !row.status.is_some_and(Status::is_terminal));
+    unfinished.map(|row| row.task.id.clone()).collect()
 }

@@ -37,6 +37,13 @@ impl Diff {
             );
         }
         let branch = choose(branches, self.task.as_deref())?;
+        if self.verify && !branch.can_be_taken {
+            return Err(Failure::Refused(format!(
+                "{} cannot be taken: {}",
+                branch.branch,
+                branch.warning.unwrap_or_default()
+            )));
+        }
         let review = merged_review(queue, branch).await?.map_err(Failure::Refused)?;
         compare_with_upstream(&review.branch, self.description);
         if self.description {
@@ -144,11 +151,12 @@ fn heading(review: &MergedReview) -> String {
         )
     };
     format!(
-        "{}: {}\n\n{}\n{}. Take it with: {}\n\n",
+        "{}: {}\n\n{}\n{}. {}: {}\n\n",
         paint(&harmless(&branch.branch), Colour::Bold),
         harmless(&branch.in_words()),
         review.commits.iter().map(line).collect::<String>(),
         progress(review),
+        if branch.can_be_taken { "Take it with" } else { "Before you take it" },
         harmless(&branch.command()),
     )
 }

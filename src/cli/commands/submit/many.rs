@@ -30,7 +30,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{this_directory, with_shell};
 use crate::cli::args::{agent_kinds, environment};
-use crate::cli::config::project::ProjectFile;
+use crate::cli::config::project::{Merging, ProjectFile};
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::{
@@ -372,11 +372,11 @@ impl Many<'_> {
     }
 }
 
-/// `merging` caches the `merge` of project files by directory.
+/// `merging` caches the settings of project files by directory.
 fn task_of(
     record: Record,
     rules: &SubmitRules,
-    merging: &mut HashMap<String, bool>,
+    merging: &mut HashMap<String, Merging>,
 ) -> Result<NewTask, Refused> {
     let text = record.text?;
     let mut task = NewTask::from_json_text(&text, rules, SystemClock.now())
@@ -393,15 +393,18 @@ fn task_of(
     // Later, `false` could not be told from a missing field. `place_agents` refuses a file that is invalid or not approved.
     let merges = |cwd: &String| {
         let file = ProjectFile::find(cwd.as_ref()).ok().flatten();
-        file.is_some_and(|file| file.merges().unwrap_or(false))
+        file.and_then(|file| file.merging().ok()).unwrap_or_default()
     };
     if task.settings.access() >= Some(Access::Edit)
         && let (Some(cwd), Some(_)) = (&task.settings.cwd, &task.settings.worktree)
-        && *merging.entry(cwd.clone()).or_insert_with_key(merges)
-        && Spec::from_json(&text).is_ok_and(|spec| spec.merge.is_none())
+        && let file = *merging.entry(cwd.clone()).or_insert_with_key(merges)
+        && (file.merge || file.stack)
+        && let Ok(mut spec) = Spec::from_json(&text)
+        && file.add_to(&mut spec)
     {
         let mut default = Spec::default();
-        default.merge = Some(true);
+        default.merge = spec.merge;
+        default.stack = spec.stack;
         default.apply(&mut task.settings, SystemClock.now(), &TimeZone::UTC)?;
     }
     task.check(rules)?;
@@ -415,8 +418,9 @@ fn add_defaults(
     settings: &mut TaskSettings,
     is_private: bool,
 ) -> Result<(), Failure> {
-    // `task_of` has applied it.
+    // `task_of` has applied these.
     file.merge = None;
+    file.stack = None;
     file.check
         .take_if(|_| settings.contract.as_ref().is_some_and(|contract| contract.check.is_some()));
     file.setup.take_if(|_| settings.worktree.as_ref().is_none_or(|tree| tree.setup.is_some()));

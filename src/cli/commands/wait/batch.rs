@@ -4,13 +4,15 @@ use leasehold::client::{Selection, WaitEvent, WaitOptions, WorkState, WorkSummar
 use leasehold::domain::pause::{Pause, Scope};
 use leasehold::domain::task::COMMAND;
 use leasehold::domain::worktree;
-use leasehold::internal::waits::{first_failure_of_batch, unmerged};
+use leasehold::internal::waits::{first_failure_of_batch, take_stuck, unmerged};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 
 use super::outcome::{exit_code, say_end, say_merges, say_work};
-use super::{Chosen, MAX_REPORTED, TIMED_OUT, outcome_unknown, reporter, say_branches};
+use super::{
+    Chosen, MAX_REPORTED, STUCK, TIMED_OUT, outcome_unknown, reporter, say_branches, say_stuck,
+};
 use crate::cli::output::batch::{
     argument, first_open_failures, first_task, remedies, remedies_for_work, results_command,
     summary,
@@ -50,14 +52,16 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
         Watch::new(queue.clone()).read(read).await.map_err(outcome_unknown)?;
     let queue = &queue;
     failure::say(&summary(&batch));
-    if !batch.has_ended() {
+    let mut stuck = queue.stuck_rest(&batch).await.map_err(outcome_unknown)?;
+    if !batch.has_ended() && stuck.is_empty() {
         let name = argument(queue, id, &batch.name).await;
         return Err(Failure::Unknown(format!(
             "{TIMED_OUT}; run `leasehold show {name}` for the batch's status"
         )));
     }
     let of_tasks = first_failure_of_batch(queue, &batch).await.map_err(outcome_unknown)?;
-    let merges = queue.last_merges_of_batch(id).await.map_err(outcome_unknown)?;
+    let mut merges = queue.last_merges_of_batch(id).await.map_err(outcome_unknown)?;
+    stuck.extend(take_stuck(queue, &mut merges).await.map_err(outcome_unknown)?);
     // Of the details, only a failed import changes the exit code.
     let import_code = say_details(queue, &batch, &pieces).await.unwrap_or(0);
     say_merges(queue, &merges).await;
@@ -66,8 +70,10 @@ pub(super) async fn wait(queue: &Queue, id: &str, options: WaitOptions) -> Resul
             "{TIMED_OUT}; run `leasehold report` for the merges"
         )));
     }
+    say_stuck(&stuck);
     match of_tasks.or_else(|| unmerged(&merges).into_iter().next()) {
         Some(obstacle) => Ok(exit_code(queue, &obstacle).await),
+        None if !stuck.is_empty() => Err(Failure::Unknown(STUCK.into())),
         None => Ok(import_code),
     }
 }

@@ -85,7 +85,12 @@ pub(super) fn summary(waited: &Waited, states: &HashMap<String, WorkSummary>) ->
     let state_of = |task: &Run| states.get(&task.id).filter(|work| shows_state(task, work));
     let pieces = by_urgency(waited.ended.iter().filter_map(state_of));
     let plain = Vec::from_iter(waited.ended.iter().filter(|task| state_of(task).is_none()));
-    let total = pieces.len() + plain.len() + waited.unfinished.len() + waited.removed.len();
+    let others = [
+        (waited.unfinished.len(), "unfinished".to_owned()),
+        (waited.stuck.len(), "waiting".into()),
+        (waited.removed.len(), "removed".into()),
+    ];
+    let total = pieces.len() + plain.len() + others.iter().map(|(count, _)| count).sum::<usize>();
     if total == 0 {
         return NO_TASKS.into();
     }
@@ -93,8 +98,6 @@ pub(super) fn summary(waited: &Waited, states: &HashMap<String, WorkSummary>) ->
         let count = plain.iter().filter(|task| task.state() == Some(status)).count();
         (count, status.as_str().replace('_', " "))
     });
-    let others =
-        [(waited.unfinished.len(), "unfinished".into()), (waited.removed.len(), "removed".into())];
     let counts = by_status.chain(others).filter(|(count, _)| *count > 0);
     let mut parts = WorkTally::from_iter(pieces.iter().map(|work| work.state)).in_words();
     parts.extend(counts.map(|(count, what)| format!("{count} {what}")));

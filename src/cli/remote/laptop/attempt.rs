@@ -18,6 +18,7 @@ use super::lending::Lender;
 use super::ssh::{Problem, Remarks};
 use super::unsettled::Unsettled;
 use super::{SLOW, size};
+use crate::cli::input::todo;
 use crate::cli::link::messages::{
     Ask, Conduct, Interrupt, Mirroring, Order, Progress, Receipt, Request, random_id,
 };
@@ -102,11 +103,16 @@ impl<'a> Attempt<'a> {
         let pager = (call.verb() == "diff").then(Pager::of_diffs).flatten();
         request.unsettled = earlier.iter().map(|it| it.id.clone()).collect();
         request.laptop.has_pager = pager.is_some();
+        let mut inputs = call.words(&["each", "from"]);
+        if call.verb() == "todo" {
+            let default = clones.first().map(|(_, clone)| clone.root.join(todo::DEFAULT));
+            inputs.extend(call.value("file").or_else(|| Some(default?.to_str()?.into())));
+        }
         let lender = Lender {
             host,
             verb: call.verb().into(),
             arguments: request.arguments.clone(),
-            named: Named { base: call.value("base"), inputs: call.words(&["each", "from"]) },
+            named: Named { base: call.value("base"), inputs },
             clones,
             pager,
             link: link.clone(),

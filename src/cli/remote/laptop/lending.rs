@@ -117,13 +117,13 @@ impl Lender {
         verbs.contains(&&*self.verb).then_some(()).ok_or(ErrorKind::PermissionDenied.into())
     }
 
-    /// A path that is an argument, or the end of one such as `--each=csv:FILE` or `@FILE`.
+    /// A path that the verb reads by default, an argument, or the end of one such as `--each=csv:FILE` or `@FILE`.
     fn named(&self, path: &str) -> io::Result<PathBuf> {
         let names_it = |word: &String| {
             word.strip_suffix(path)
                 .is_some_and(|rest| rest.is_empty() || rest.ends_with(['=', ':', '@']))
         };
-        match self.arguments.iter().any(names_it) {
+        match self.arguments.iter().chain(&self.named.inputs).any(names_it) {
             true => expand_home(path).map_err(io_error),
             false => Err(io::Error::other("the command line does not name it")),
         }

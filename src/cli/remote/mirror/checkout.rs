@@ -6,7 +6,7 @@ use std::io;
 use std::path::Path;
 
 use leasehold::domain::describe::quoted;
-use leasehold::internal::{CASE_MARK, MIRRORS_MARK, REBASED};
+use leasehold::internal::{CASE_MARK, MIRRORS_MARK, PUBLISHED, REBASED};
 use serde::{Deserialize, Serialize};
 
 use super::branches::{Winner, winner};
@@ -111,6 +111,7 @@ impl Checkout {
         let mut round = Round::new(self, &offer, &memory.generation)?;
         round.decide_bases();
         round.decide_ours();
+        round.note_published();
         let mut copies = Copies {
             git: &self.git,
             written: memory.written.entry(self.name.clone()).or_default(),
@@ -347,6 +348,14 @@ impl<'a> Round<'a> {
                 }
             }
         }
+    }
+
+    fn note_published(&mut self) {
+        let old = self.own.keys().filter(|name| name.starts_with(PUBLISHED));
+        self.moves.extend(old.map(|name| (name.clone(), None)));
+        let new = self.offer.published.iter();
+        self.moves
+            .extend(new.map(|(base, commit)| (format!("{PUBLISHED}{base}"), Some(commit.clone()))));
     }
 
     /// Moves the references, and the files with the branch that is checked out.

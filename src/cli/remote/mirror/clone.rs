@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 
 use leasehold::domain::describe::quoted;
-use leasehold::internal::clash_by_case;
+use leasehold::internal::{USERS_REFERENCES, clash_by_case};
 
 use super::git::{Git, is_id, set, swap};
 use super::{AGREED, Change, HEADS, INCOMING, Offer, References, Step, is_ours, short};
@@ -17,6 +17,7 @@ use crate::cli::link::messages::digest;
 use crate::cli::link::{Channel, Talk};
 use crate::cli::remote::clones::Repository;
 
+const MERGED: &str = "refs/heads/leasehold-merged/";
 /// Its reflog keeps the commits of the branches that the box has deleted.
 const DELETED: &str = "refs/leasehold/deleted";
 
@@ -117,7 +118,19 @@ fn references(
             offer.rebased.insert(name.clone(), before_rebases(git, name, tips)?);
         }
     }
+    for (name, tip) in &offer.ours {
+        if let Some(base) = name.strip_prefix(MERGED) {
+            offer.published.extend(published(git, tip)?.map(|commit| (base.into(), commit)));
+        }
+    }
     Ok(offer)
+}
+
+/// The newest commit among the first parents of `tip` that a reference of the user has.
+fn published(git: &Git, tip: &str) -> io::Result<Option<String>> {
+    let list = [&["rev-list", "--first-parent", tip, "--not"], &USERS_REFERENCES[..], &["--"]];
+    let unpublished = git.run(&list.concat())?.lines().count();
+    Ok(git.ask(&["rev-parse", "--quiet", "--verify", &format!("{tip}~{unpublished}")]))
 }
 
 /// The newest of the box's commits that a branch had before each rebase. With them the box tells dropped work from new work.

@@ -71,6 +71,8 @@ struct Offer {
     notes: References,
     /// For each branch, the box's commits that it had before a rebase.
     rebased: BTreeMap<String, Vec<String>>,
+    /// For each merged branch by its base, its newest commit that a reference of the user has. A discard must not erase that.
+    published: References,
     /// Whether two references that differ only in case would share a file, as on macOS.
     ignores_case: bool,
     /// The git identity. It and the following fields are set only if the box checks out `HEAD`.

@@ -52,8 +52,8 @@ pub(crate) fn next_step(request: &MergeRequest, ended: Ended<'_>) -> Next {
             Verdict::CheckedOut(_) => Next::Repeat { waits: true },
             Verdict::Refused(why) => Next::Stop(why.clone()),
             Verdict::Conflict(why) | Verdict::CheckFailed(why) => {
-                let failure =
-                    FailedMerge { is_fault_of_work: true, has_idle_agent: has_agent, repairs };
+                let is_fault_of_work = !request.is_rebuild;
+                let failure = FailedMerge { is_fault_of_work, has_idle_agent: has_agent, repairs };
                 repair_or_stop(request, why.clone(), failure)
             }
         },

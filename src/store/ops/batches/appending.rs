@@ -1,6 +1,7 @@
 //! Adds rows to a batch, unless another append has come first.
 
 use super::ending::{locked, reopen};
+use super::lists::ListUpdate;
 use super::reading::{BatchRow, batch_members};
 use super::storing::SubmitBatch;
 use crate::store::engine::{AnyConn, Evidence, Query, lock_keys};
@@ -18,6 +19,7 @@ pub(crate) struct AppendBatch {
     pub rows: Option<SubmitBatch>,
     /// The ids of the batches that had the name when the rows were chosen.
     pub namesakes: Vec<String>,
+    pub update: ListUpdate,
     /// When, in Unix seconds.
     pub at: f64,
 }
@@ -35,8 +37,11 @@ impl Operation for AppendBatch {
         let is_stored = match &self.rows {
             Some(rows) if rows.offset == 0 => self.create(conn, rows)?,
             Some(rows) => self.extend(conn, rows)?,
-            None => true,
+            None => locked(conn, &self.id)?.is_some(),
         };
+        if is_stored {
+            self.update.store(conn, &self.id, self.at)?;
+        }
         let mark = (batches::appended_at.eq(self.at), batches::repository.eq(&self.repository));
         Ok(is_stored && diesel::update(batches::table.find(&self.id)).set(mark).execute(conn)? > 0)
     }

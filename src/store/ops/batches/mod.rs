@@ -7,6 +7,7 @@ mod appending;
 mod cancels;
 mod conditions;
 mod ending;
+mod lists;
 mod reading;
 mod similar;
 mod storing;
@@ -20,6 +21,7 @@ pub(crate) use ending::{
 pub(super) use ending::{
     end_of_batch, forget_all_emptied, forget_emptied, locked as locked_batch, reopen, replace_tasks,
 };
+pub(crate) use lists::{ListUpdate, Withdrawal, list_notes};
 pub(crate) use reading::{
     BatchName, BatchRow, Member, batch_beginning_with, batch_called, batch_members, batch_names,
     batches_named, count_stored_members, find_batch_row, member_ids, members_among,

@@ -44,6 +44,17 @@ pub(crate) struct Member {
     pub status: String,
     pub parameters: JsonText,
     pub discarded_id: Option<String>,
+    /// The number of the row before it in its list.
+    pub follows: Option<i32>,
+    /// The list that it has come from.
+    pub source: Option<String>,
+    pub withdrawn_id: Option<String>,
+}
+
+impl Member {
+    pub fn is_withdrawn(&self) -> bool {
+        self.withdrawn_id.as_ref() == Some(&self.task_id)
+    }
 }
 
 /// Finds the batch with this id, or else the newest with this name.
@@ -143,6 +154,12 @@ fn counts(conn: &mut AnyConn, id: &str) -> QueryResult<BatchCounts> {
     let mut counts = BatchCounts::default();
     for (status, count) in rows {
         counts.add(Status::parse(&status), usize::try_from(count).unwrap_or(0));
+    }
+    if counts.cancelled + counts.skipped > 0 {
+        let own = members::table.filter(members::batch_id.eq(id));
+        let withdrawn =
+            own.filter(Condition("withdrawn_id IS NOT NULL AND withdrawn_id = task_id"));
+        counts.withdrawn = usize::try_from(withdrawn.count().get_result::<i64>(conn)?).unwrap_or(0);
     }
     Ok(counts)
 }

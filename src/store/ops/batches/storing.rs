@@ -6,6 +6,7 @@ use std::sync::Arc;
 use diesel::sql_query;
 use diesel::sql_types::{Binary, Double, Nullable, Text};
 
+use super::lists::ListUpdate;
 use super::reading::BatchRow;
 use crate::domain::batch::task_name;
 use crate::store::encoding::fit;
@@ -72,6 +73,8 @@ pub(crate) struct SubmitBatch {
     pub transition_ids: Arc<Vec<String>>,
     /// The idempotency key, and the hash of the batch.
     pub key: Option<(String, String)>,
+    /// Whether each row follows the one before. An append brings its own order.
+    pub is_in_order: bool,
     pub meter: Meter,
 }
 
@@ -100,7 +103,17 @@ impl Operation for SubmitBatch {
             SetLimit { name, slots: batch.max_parallel, only_missing: false }.run(conn)?;
         }
         self.first.record_hold(conn, &[&batch.id])?;
-        with_large_cache(conn, |conn| self.insert_tasks(conn)).map(|()| Submitted::New)
+        with_large_cache(conn, |conn| self.insert_tasks(conn))?;
+        if self.is_in_order {
+            let numbers = (2..).take(self.tasks.len().saturating_sub(1));
+            let order = numbers.map(|number| (number, Some(number - 1))).collect();
+            ListUpdate { order, ..ListUpdate::default() }.store(
+                conn,
+                &batch.id,
+                batch.created_at,
+            )?;
+        }
+        Ok(Submitted::New)
     }
 }
 

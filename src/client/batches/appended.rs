@@ -1,0 +1,193 @@
+//! What an append has done, and its warnings.
+
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
+
+use super::moved::Moved;
+use crate::client::TaskRef;
+use crate::domain::batch::task_name;
+use crate::domain::describe::quoted;
+use crate::domain::status::Status;
+use crate::domain::words::plural;
+use crate::worktree::listed;
+
+/// What an append has done.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Appended {
+    /// The id of the batch. Empty in the preview of a new one.
+    pub id: String,
+    /// Its name.
+    pub name: String,
+    /// The numbers of the new tasks.
+    pub added: Range<usize>,
+    /// The given rows that the batch had already.
+    pub known: Vec<KnownRow>,
+    /// How many rows were given more than once.
+    pub repeated: usize,
+    /// The earlier rows from which a new one differs only in notation, or in a column that the template does not use.
+    pub lookalikes: Vec<TaskRef>,
+    /// What has become of the items, if the batch is a [list](super::NewBatch::of_list).
+    pub list: ListChanges,
+    /// The names of the new tasks that resemble the `lookalikes`.
+    pub(super) resembling: Vec<String>,
+    /// The names of the new tasks whose rows are ticked off. The CLI skips such items in a list, but other clients may send them.
+    pub(super) ticked: Vec<String>,
+    /// With `--append-by`, each known row's identifying value, such as `number=12`, by the id of its task.
+    pub(super) keys: HashMap<String, String>,
+    /// The known rows that the input now has with other values.
+    pub(super) edited: Vec<TaskRef>,
+    pub(super) is_of_agents: bool,
+    /// The variables in which the new rows differ from the earlier ones.
+    pub(super) other_variables: Vec<String>,
+    /// The files that have changed since earlier rows ran.
+    pub(super) edited_code: Vec<String>,
+    pub(super) moved: Option<Moved>,
+}
+
+/// A row that an append has not queued again.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct KnownRow {
+    /// Its latest task, which may have been removed.
+    pub task: TaskRef,
+    /// Its status. `None` if only a later version knows it.
+    pub status: Option<Status>,
+    /// Whether its result was discarded.
+    pub is_discarded: bool,
+    /// Whether its agent is waiting for a reply.
+    pub needs_reply: bool,
+    /// Whether it did not complete, but its work is ready or taken all the same.
+    pub(super) is_accepted: bool,
+}
+
+/// What an append has done with the items of a [list](super::NewBatch::of_list).
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct ListChanges {
+    /// The items that it has added, and then those that have changed or that the list no longer has.
+    pub items: Vec<ListedItem>,
+    /// How many plain bullets it has passed over, because the list has checkboxes.
+    pub passed_over: usize,
+}
+
+/// An item that differs from what was queued before.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ListedItem {
+    /// The name of its task.
+    pub name: String,
+    /// Its first line, without the bullet.
+    pub title: String,
+    /// What has become of it.
+    pub change: ItemChange,
+    /// The name of the task that a new or moved item follows.
+    pub follows: Option<String>,
+    /// Whether it was ticked, instead of being reworded or deleted.
+    pub is_ticked: bool,
+}
+
+/// What has become of a [`ListedItem`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ItemChange {
+    /// It is queued.
+    Added,
+    /// It is cancelled, and comes back if the list has it again.
+    Withdrawn,
+    /// It had started, and so continues.
+    Kept,
+    /// The lines below its first have changed since it started. It does not run again.
+    Amended,
+    /// It has not started, and now follows another task, or none.
+    Moved,
+}
+
+impl Appended {
+    /// Such as `todo: 3 added as todo.8 to todo.10; 7 were queued before`.
+    pub fn in_words(&self) -> String {
+        let (name, Range { start, end }) = (&self.name, &self.added);
+        let added = match self.added.len() {
+            0 => "nothing added".into(),
+            1 => format!("1 added as {}", task_name(name, start)),
+            count => format!(
+                "{count} added as {} to {}",
+                task_name(name, start),
+                task_name(name, end - 1)
+            ),
+        };
+        match self.known.len() {
+            0 => format!("{name}: {added}"),
+            1 => format!("{name}: {added}; 1 was queued before"),
+            count => format!("{name}: {added}; {count} were queued before"),
+        }
+    }
+
+    /// Adds the identifying values, since the number in a task's name is easily taken for that of its issue.
+    fn list(&self, tasks: Vec<&TaskRef>) -> Option<String> {
+        if self.keys.is_empty() {
+            return TaskRef::list(tasks);
+        }
+        listed(
+            tasks.iter().filter_map(|task| Some(format!("{task} ({})", self.keys.get(&task.id)?))),
+        )
+    }
+
+    /// Names the given rows that have no result, and were not queued again.
+    pub fn warnings(&self) -> Vec<String> {
+        const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, queue it outside the batch";
+        let mut groups: BTreeMap<_, Vec<&TaskRef>> = BTreeMap::new();
+        for row in &self.known {
+            let group = match row.status {
+                _ if row.is_discarded => ("discarded", RETRY),
+                _ if row.needs_reply => ("waiting for a reply", "see `leasehold report`"),
+                _ if row.is_accepted => continue,
+                Some(Status::Failed | Status::TimedOut) => ("failed", RETRY),
+                Some(status @ (Status::Cancelled | Status::Skipped)) => (status.as_str(), RETRY),
+                _ => continue,
+            };
+            groups.entry(group).or_default().push(&row.task);
+        }
+        let named = groups.into_iter().filter_map(|((how, advice), tasks)| {
+            Some(format!("{how}, and not queued again: {}; {advice}", self.list(tasks)?))
+        });
+        let repeated = format!(
+            "left out {} of the input, since each row runs once",
+            plural(self.repeated, "repeated row")
+        );
+        let alike = (!self.resembling.is_empty()).then(|| {
+            let new = Vec::from_iter(self.resembling.iter().map(|name| quoted(name))).join(" ");
+            let advice = if self.list.items.is_empty() { ", and see --append-by" } else { "" };
+            format!(
+                "some new rows differ from earlier ones only in notation or in an unused column; if they are the same work, run `leasehold cancel {new}`{advice}"
+            )
+        });
+        let ticked = listed(&self.ticked)
+            .map(|names| format!("queued although ticked: {names}; cancel what is done"));
+        let advice = match self.is_of_agents {
+            true => {
+                "you can paste it into `leasehold reply TASK TEXT`, or before the start into `leasehold edit TASK --prompt TEXT`"
+            }
+            false => "`leasehold edit TASK` or `leasehold retry TASK` takes another command",
+        };
+        let edited = self.list(self.edited.iter().collect()).map(|names| {
+            format!("edited in the input, and not queued again: {names}; the edit was ignored, but {advice}")
+        });
+        let variables = listed(&self.other_variables).map(|names| format!(
+            "the new rows have another --env {names} than the earlier ones, but are compared with them; for another experiment, use another name"
+        ));
+        let code = listed(&self.edited_code).map(|names| format!(
+            "{names} changed after earlier rows had run, but the new rows are compared with them; for another experiment, use another name"
+        ));
+        let others = [
+            (self.repeated > 0).then_some(repeated),
+            edited,
+            alike,
+            ticked,
+            variables,
+            code,
+            self.moved.as_ref().map(Moved::warning),
+        ];
+        named.chain(others.into_iter().flatten()).collect()
+    }
+}

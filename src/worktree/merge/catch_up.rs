@@ -1,0 +1,170 @@
+//! Gives a turn the newest code before it starts.
+//!
+//! A branch without work simply moves there. Other work gets a merge, and its agent resolves any conflict in the same turn:
+//!
+//! ```text
+//! merged    A───W'───X      W' is the squashed first turn, and X is other work
+//!            \        \
+//! branch      W────────M───R    the reply R starts from M, and X is now the base of the work
+//! ```
+
+use std::collections::BTreeSet;
+
+use super::ledger::Target;
+use super::replay::Omitted;
+use super::repository::Repository;
+use crate::domain::merge::Work;
+use crate::domain::title::TASK_TRAILER;
+use crate::domain::work::ids::{CommitId, WorkId};
+use crate::domain::worktree::News;
+use crate::worktree::Result;
+use crate::worktree::tree::{Merging, Tree};
+
+/// The code that a turn takes in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CatchUp {
+    /// The tip of the base branch, with its merged branch.
+    Stack,
+    /// Only the tip of the base branch.
+    Base,
+}
+
+/// That code, as it is now.
+pub(in crate::worktree) struct Newest {
+    kind: CatchUp,
+    target: Target,
+    commit: String,
+}
+
+impl Repository {
+    /// The merged branch with the base's new commits. If those conflict, it has the results that a rebuild would keep.
+    fn stacked(&self, target: &mut Target) -> Result<String> {
+        if let Some(commit) = self.with_base(target)? {
+            return Ok(commit);
+        }
+        let keys = self.picked(target)?.iter().map(ToString::to_string).collect();
+        let mut omitted = Omitted { keys, ..Omitted::default() };
+        let last = self.replay(target, &mut omitted)?.pop();
+        target.entries.retain(|entry| !omitted.keys.iter().any(|key| **key == *entry.work.tree_id));
+        Ok(last.map_or_else(|| target.base.to_string(), |last| last.commit))
+    }
+}
+
+impl Tree {
+    /// Returns `None` if the base branch is gone, so that the work stays where it is.
+    pub(in crate::worktree) fn find_newest(&self, kind: CatchUp) -> Result<Option<Newest>> {
+        let repository = Repository::of(self)?;
+        let record = &self.record;
+        let is_in_clone = record.sent_from.is_some();
+        if !is_in_clone && repository.is_base_gone(&record.base_branch)? {
+            return Ok(None);
+        }
+        let mut target = repository.target(&record.base_branch)?;
+        let commit = match kind {
+            _ if is_in_clone => record.base_tip.clone(),
+            _ if !repository.has_branch(&record.base_branch) => {
+                repository.git.resolve(&format!("{}^{{commit}}", record.base_branch))?
+            }
+            CatchUp::Stack => Some(repository.stacked(&mut target)?),
+            CatchUp::Base => Some(target.base.to_string()),
+        };
+        Ok(commit.map(|commit| Newest { kind, target, commit }))
+    }
+
+    /// Moves the tree to the newest code, if its branch has no work.
+    pub(in crate::worktree) fn skip_to(&mut self, newest: &Newest) -> Result<()> {
+        let _repository = self.lock_repository();
+        let repository = Repository::of(self)?;
+        let work = self.work();
+        if repository.extended(&work)?.head != work.base || *work.base == newest.commit {
+            return Ok(());
+        }
+        self.record.begun = None;
+        self.move_to(&repository, &work, newest.commit.clone(), newest.commit.clone())
+    }
+
+    /// Prepares the merge of the newest code, unless the branch has all of it. `earlier` are the versions before this turn.
+    pub(in crate::worktree) fn plan_catch_up(
+        &mut self,
+        Newest { kind, target, commit: onto }: Newest,
+        earlier: &[Work],
+    ) -> Result<()> {
+        let own = Work { earlier: earlier.to_vec(), ..self.work() };
+        if *own.head == onto {
+            return Ok(());
+        }
+        let repository = Repository::of(self)?;
+        let work = repository.remainder(&target, &own)?;
+        let merged = match kind {
+            CatchUp::Stack => {
+                let combined = repository.combine(&target, &onto, &work, &[], true)?;
+                repository.resolve_removals(combined.merged)?
+            }
+            CatchUp::Base => {
+                let from = repository.start_of_change(&onto, &work)?;
+                repository.merge(from.as_deref(), [&work.head, &onto])?
+            }
+        };
+        if merged.is_clean && merged.files == repository.files_of(&work.head)? {
+            return Ok(());
+        }
+
+        let message = format!("Take in the newest code\n\n{TASK_TRAILER}{}", self.record.task_id);
+        let commit = || repository.commit(&merged.files, &[&work.head, &onto], &message);
+        let others =
+            target.works().filter(|it| kind == CatchUp::Stack && it.tree_id != work.tree_id);
+        self.record.merging = Some(Merging {
+            commit: merged.is_clean.then(commit).transpose()?,
+            keeps_base: kind == CatchUp::Base,
+            is_work_merged: target.held(&work.tree_id).is_some_and(|held| held.head == work.head),
+            works: others.cloned().collect(),
+            conflicts: merged.conflicts(),
+            onto,
+            files: merged.files,
+            stages: merged.stages,
+        });
+        self.save()
+    }
+
+    /// Compares the files that this attempt starts with to the commit `seen`.
+    pub(in crate::worktree) fn news_since(&self, seen: &str) -> Result<Option<News>> {
+        let merging = self.record.merging.as_ref();
+        let files = merging.map_or(&self.record.head, |merging| &merging.files);
+        if files == seen {
+            return Ok(None);
+        }
+        let repository = Repository::of(self)?;
+        let changed = repository.unless_gone(&[seen], repository.changed(seen, files, &[]))?;
+        let conflicts = merging.map_or_else(BTreeSet::new, |merging| merging.conflicts.clone());
+        let changed = changed.filter(|files| !files.is_empty());
+        Ok(changed.map(|changed| News { since: seen.into(), changed, conflicts }))
+    }
+
+    /// Ends an attempt that has started from a finished merge. Returns the new tip of the task's branch.
+    pub(super) fn end_catch_up(&mut self, merging: &Merging, commit: String) -> Result<String> {
+        let repository = Repository::of(self)?;
+        self.record.merging = None;
+        // Otherwise a mere question to the agent would add an empty commit to the merged branch.
+        if merging.is_work_merged && repository.files_of(&commit)? == merging.files {
+            self.record.begun = None;
+            return self.back_to_head();
+        }
+        if !merging.keeps_base && repository.is_ancestor(&merging.onto, &commit)? {
+            self.record.base.clone_from(&merging.onto);
+        }
+        Ok(commit)
+    }
+
+    /// The work on the tree's branch.
+    pub(super) fn work(&self) -> Work {
+        let record = &self.record;
+        Work {
+            name: "this task".into(),
+            tree_id: WorkId::new(&record.tree_id),
+            base: CommitId::new(&record.base),
+            head: CommitId::new(&record.head),
+            branch: record.branch.clone(),
+            ..Work::default()
+        }
+    }
+}
