@@ -8,6 +8,7 @@ from pathlib import Path
 from mock_model import ANSWER, TOKENS_IN
 from real import (
     FAULT,
+    REQUESTS,
     RepositoryTest,
     committed,
     fault,
@@ -88,6 +89,16 @@ class AgentTest(RepositoryTest):
         # Codex may have saved the counts of the two requests before the kill.
         self.assertIn(first["input_tokens"] / TOKENS_IN, (5, 6, 7))
         self.assertIsNone(first["cost_usd"])
+
+    def test_each_agent_finishes_a_numbered_list_whose_second_item_needs_the_first(self):
+        for agent in "claude", "codex":
+            steps = [f"shell echo {agent} >{agent}.txt", f"shell cat {agent}.txt >>used.txt"]
+            Path("TODO.md").write_text(f"1. script: {steps[0]}\n2. script: {steps[1]}\n")
+            REQUESTS.write_text("")
+            run("todo", "--agent", agent, "--check", f"test -s {agent}.txt", "--wait")
+            self.assertEqual([request["step"] for request in requests() if request["number"] == 0], steps)
+        self.assertEqual(git("show", "leasehold-merged/main:used.txt").split(), ["claude", "codex"])
+        self.assertEqual(git("rev-list", "--count", "main..leasehold-merged/main"), "4")
 
     def test_access_levels_hold(self):
         prompt = "script: write edited ;; shell touch touched ;; shell touch ../outside"

@@ -90,7 +90,8 @@ impl Repo<'_> {
         assert_has(self.run(&["why", id]), &format!("ended: {state}"));
         let waited = self.program(&["wait", id]).output().unwrap();
         if state != "done" {
-            assert_has(String::from_utf8_lossy(&waited.stderr), &format!(" {state}"));
+            let said = String::from_utf8_lossy(&waited.stderr);
+            assert!(said.contains(&format!(" {state}")), "{said}\n{task}");
         }
 
         let page = server.ask("GET", &format!("/tasks/{id}"), "").body;

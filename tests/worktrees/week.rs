@@ -1,8 +1,9 @@
-//! A seeded week in two repositories with the same names, compared with a model of their files. After every step, all views
-//! must agree on where the work stands.
+//! A seeded week of `todo`, and one of `agent --append` in two repositories with the same names, compared with a model of their
+//! files. After every step, all views must agree on where the work stands.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
+use std::ops::RangeInclusive;
 
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -18,6 +19,9 @@ use crate::serve::client::Server;
 const CHECK: &str = "git log -1 --format=%T >>~/passed";
 /// Both sides of a conflict may include a line that one of them has removed.
 const DROP_REMOVED: &str = "for n in $(grep '[0-9]' a); do test -e f$n || sed -i /^$n$/d a; done";
+
+const STACK: &str = "stack";
+const PULL_REQUEST: &str = "refs/remotes/origin/night";
 
 struct Dice(TestRunner);
 
@@ -35,6 +39,18 @@ impl Dice {
 /// The lines of the file `fN` of each item. Two of three items also have their number in the shared file `a`.
 type Files = BTreeMap<usize, Vec<String>>;
 
+/// The script of an item.
+fn script(n: usize) -> String {
+    let shared = ["", "a", "a"][n % 3];
+    format!("echo {n} | tee -a {shared} ~/paid-$PROJECT; seq -f {n}.%g 5 >f{n}")
+}
+
+/// The line of an item for `todo`. It fails without the item before it, if that is from the same night.
+fn dependent_item(bullet: &str, n: usize, needed: Option<usize>) -> String {
+    let guard = needed.map_or_else(String::new, |needed| format!("test -e f{needed} || exit; "));
+    format!("{bullet} ; {guard}{}\n", script(n))
+}
+
 struct Project<'a> {
     repo: Repo<'a>,
     name: &'static str,
@@ -45,6 +61,12 @@ struct Project<'a> {
     discarded: Files,
     /// The items whose tasks a prune may have removed.
     pruned: Vec<usize>,
+    /// The numbers that an edit of the list has withdrawn.
+    withdrawn: Vec<usize>,
+    /// How many more days a pull request stays open.
+    open_days: usize,
+    /// The item that each one needs.
+    needs: BTreeMap<usize, usize>,
 }
 
 impl Project<'_> {
@@ -112,7 +134,9 @@ impl Project<'_> {
             _ => "true".into(),
         };
         let script = format!("touch {name}; {script}");
-        self.run(&["agent", "claude", "-n", &name, "--max-failures=1", "--check", &check, &script]);
+        let stack = if self.name == STACK { "--stack" } else { "--no-stack" };
+        let words = ["agent", "claude", "-n", &name, stack, "--max-failures=1", "--check", &check];
+        self.run(&[&words[..], &[&script]].concat());
         self.repo.work_in_order();
         self.repo.sh("rm -f ~/red");
     }
@@ -138,20 +162,63 @@ impl Project<'_> {
         self.repo.work_in_order();
     }
 
+    fn add_item(&mut self) {
+        self.items += 1;
+        let lines = (1..=5).map(|line| format!("{}.{line}", self.items));
+        self.merged.insert(self.items, lines.collect());
+    }
+
     fn night(&mut self, dice: &mut Dice) {
-        for _ in 0..=dice.roll(2) {
-            self.items += 1;
-            self.merged.insert(
-                self.items,
-                Vec::from_iter((1..=5).map(|line| format!("{}.{line}", self.items))),
-            );
+        if self.name == STACK {
+            self.queue_with_todo(dice);
+        } else {
+            self.queue_with_agent(dice);
         }
-        let item = |n| {
-            let (bullet, shared) = (["-", "1.", "-  [ ]"][dice.roll(3)], ["", "a", "a"][n % 3]);
-            format!(
-                "{bullet} ; echo {n} | tee -a {shared} ~/paid-$PROJECT; seq -f {n}.%g 5 >f{n}\n"
-            )
-        };
+        self.work();
+        let paid = (1..=self.items).filter(|n| !self.withdrawn.contains(n));
+        assert_eq!(
+            self.repo.sh(&format!("sort -n ~/paid-{}", self.name)),
+            Vec::from_iter(paid.map(|n| n.to_string())).join("\n")
+        );
+    }
+
+    /// Ticks, keeps or deletes each earlier item. Tonight's list may get a draft first, which is then reworded or ticked.
+    fn queue_with_todo(&mut self, dice: &mut Dice) {
+        let mut list = String::new();
+        for n in (1..=self.items).filter(|n| !self.withdrawn.contains(n)) {
+            if let Some(bullet) = ["* [x]", "* [ ]"].get(dice.roll(3)) {
+                list += &dependent_item(bullet, n, self.needs.get(&n).copied());
+            }
+        }
+        let project = format!("--env=PROJECT={}", self.name);
+        let options = [&project, "--check", CHECK];
+        self.run(&["pause", "--all"]);
+        let mut previous = None;
+        for _ in 0..=dice.roll(3) {
+            if dice.roll(3) == 0 {
+                self.items += 1;
+                self.withdrawn.push(self.items);
+                self.todo(&(list.clone() + &dependent_item("1. [ ]", self.items, None)), &options);
+                list += &dependent_item("1. [x]", self.items, None).repeat(dice.roll(2));
+            }
+            self.add_item();
+            self.needs.extend(previous.map(|needed| (self.items, needed)));
+            list += &dependent_item("1. [ ]", self.items, previous.replace(self.items));
+        }
+        self.todo(&list, &options);
+        self.run(&["resume", "--all"]);
+    }
+
+    fn todo(&self, list: &str, options: &[&str]) {
+        fs::write(self.repo.bench.file("TODO.md"), list).unwrap();
+        self.run(&[&["todo", "../TODO.md", "--agent=claude"], options].concat());
+    }
+
+    fn queue_with_agent(&mut self, dice: &mut Dice) {
+        for _ in 0..=dice.roll(2) {
+            self.add_item();
+        }
+        let item = |n| format!("{} ; {}\n", ["-", "1.", "-  [ ]"][dice.roll(3)], script(n));
         fs::write(self.repo.bench.file("TODO.md"), String::from_iter((1..=self.items).map(item)))
             .unwrap();
         let (squash, project) =
@@ -160,11 +227,6 @@ impl Project<'_> {
             "agent claude --name todo --merge --append --each ../TODO.md".split(' '),
         );
         self.run(&[&words[..], &[&squash, &project, "--check", CHECK, ": {line}"]].concat());
-        self.work();
-        assert_eq!(
-            self.repo.sh(&format!("sort -n ~/paid-{}", self.name)),
-            self.repo.sh(&format!("seq {}", self.items))
-        );
     }
 
     fn review(&mut self, dice: &mut Dice) {
@@ -195,6 +257,16 @@ impl Project<'_> {
     }
 
     fn take(&mut self, dice: &mut Dice) {
+        let has_news = self.merged != self.main;
+        if self.name == STACK && has_news && self.open_days == 0 && dice.roll(3) == 0 {
+            self.open_days = 2 + dice.roll(2);
+            self.run(&["diff", "--merged", "--verify"]);
+            self.git(&format!("git update-ref {PULL_REQUEST} {MERGED}"));
+        }
+        if self.open_days > 0 {
+            self.open_days -= 1;
+            return;
+        }
         let Some(n) = dice.pick(self.merged.keys().copied().filter(|n| !self.main.contains_key(n)))
         else {
             return;
@@ -239,14 +311,14 @@ impl Project<'_> {
     }
 }
 
-fn play(seed: u64) {
+fn play<const N: usize>(seed: u64, names: [&'static str; N]) {
     on_sqlite(|bench| {
         println!("WEEK_SEED={seed}");
         let dice = &mut Dice(TestRunner::new(Config {
             rng_seed: RngSeed::Fixed(seed),
             ..Config::default()
         }));
-        let mut projects = ["squash", "no-squash"].map(|name| {
+        let mut projects = names.map(|name| {
             let (repo, [main, merged, discarded]) = (Repo::named(bench, name), Default::default());
             repo.with_identity();
             repo.repairs_with(&format!("{KEEP_BOTH}; {DROP_REMOVED}"));
@@ -260,12 +332,18 @@ fn play(seed: u64) {
                 merged,
                 discarded,
                 pruned: Vec::new(),
+                withdrawn: Vec::new(),
+                open_days: 0,
+                needs: BTreeMap::new(),
             }
         });
         let server = Server::start(bench, &[]);
-        for _ in 0..2 * 7 {
-            let [project, other] = &mut projects;
-            let untouched = other.repo.sh("git for-each-ref");
+        let references = |others: &[Project<'_>]| {
+            Vec::from_iter(others.iter().map(|other| other.repo.sh("git for-each-ref")))
+        };
+        for _ in 0..N * 7 {
+            let (project, others) = projects.split_first_mut().unwrap();
+            let untouched = references(others);
             for step in [
                 Project::mishap,
                 Project::follow_advice,
@@ -275,25 +353,38 @@ fn play(seed: u64) {
                 Project::day,
             ] {
                 step(project, dice);
+                if project.name == STACK {
+                    // Otherwise a rebuild could begin between two views.
+                    project.repo.work_in_order();
+                }
                 project.look(&server, dice);
             }
             if dice.roll(5) == 0 {
                 project.run(&["prune"]);
-                for project in [project, &mut *other] {
+                for project in others.iter_mut().chain([project]) {
                     project.pruned.extend(project.main.keys());
                     project.discarded.clear();
                 }
             }
-            assert_eq!(other.repo.sh("git for-each-ref"), untouched);
-            projects.reverse();
+            assert_eq!(references(others), untouched);
+            projects.rotate_left(1);
         }
     });
 }
 
+fn seeds(count: usize) -> RangeInclusive<u64> {
+    match std::env::var("WEEK_SEED") {
+        Ok(seed) => seed.parse().unwrap()..=seed.parse().unwrap(),
+        Err(_) => 1..=testkit::repeats(count) as u64,
+    }
+}
+
 #[test]
 fn a_week_pays_for_each_item_once_and_keeps_what_the_user_has_decided() {
-    match std::env::var("WEEK_SEED") {
-        Ok(seed) => play(seed.parse().unwrap()),
-        Err(_) => (1..=testkit::repeats(2) as u64).for_each(play),
-    }
+    seeds(2).for_each(|seed| play(seed, ["squash", "no-squash"]));
+}
+
+#[test]
+fn a_week_of_todo_does_so_with_dependent_items_edits_and_an_open_pull_request() {
+    seeds(4).for_each(|seed| play(seed, [STACK]));
 }

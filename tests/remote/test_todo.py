@@ -1,0 +1,42 @@
+"""A to-do list on the laptop, and its stacked work on the box."""
+
+from pair import BOX, LAPTOP
+from support import MERGED, RemoteTest, git, leasehold, tip
+
+# Runs what follows "do: " in its prompt.
+CLAUDE = """#!/bin/sh
+for prompt; do :; done
+eval "$(printf '%s\\n' "$prompt" | sed -n 's/.*do: //p')" >&2
+echo '{"type":"result","is_error":false,"session_id":"s-1","result":"Done."}'
+"""
+
+
+def plan(*scripts):
+    LAPTOP.write("app/TODO.md", "".join(f"1. do: {script}\n" for script in scripts))
+
+
+class TodoTest(RemoteTest):
+    def setUp(self):
+        super().setUp()
+        BOX.write(".local/bin/claude", CLAUDE, 0o755)
+
+    def test_the_box_follows_an_uncommitted_list(self):
+        leasehold("pause", "--all")
+        plan("echo one >log", "echo wrong >>log")
+        self.assertNotIn("uncommitted", leasehold("todo").stderr)
+        plan("echo one >log", "echo two >>log")
+        changes = LAPTOP.run("mkdir -p below && cd below && leasehold todo").stdout
+        self.assertEqual([line[:8] for line in changes.splitlines()], ["+ todo.3", "- todo.2"])
+        leasehold("resume", "--all")
+        leasehold("todo", "TODO.md", "--wait")
+        self.assertEqual(git("show", f"{MERGED}:log").split(), ["one", "two"])
+
+    def test_a_discard_goes_by_the_references_of_the_laptop(self):
+        plan("touch pushed", "touch secret", "touch last")
+        leasehold("todo", "--wait")
+        git("update-ref", "refs/remotes/origin/night", f"{MERGED}~2")
+        leasehold("discard", "--wait", "todo.2")
+        self.assertEqual(git("log", "--oneline", MERGED, "--", "secret"), "")
+        leasehold("discard", "--wait", "todo.1")
+        self.assertEqual(git("merge-base", "origin/night", MERGED), tip("refs/remotes/origin/night"))
+        self.assertEqual(git("diff", "--name-only", "main", MERGED), "last")
