@@ -619,9 +619,7 @@ impl<R: FnMut(WaitEvent)> Waiter<R> {
             let steps = self
                 .read(|queue| async move { queue.read(merges_among(ids.clone())).await })
                 .await?;
-            // A prune may have removed the merge after it, which would have stood for it.
-            let is_last = |task: &Run| merges.is_empty() && task.state() == Some(Status::Completed);
-            self.ended.retain(|_, task| !steps.contains(&task.id) || is_last(task));
+            self.ended.retain(|_, task| !steps.contains(&task.id));
         }
         self.pending.make_contiguous().sort_on(|(rank, ..)| *rank);
         Ok(Waited {

@@ -57,6 +57,24 @@ fn a_turn_starts_from_the_base_and_the_merged_branch_as_they_are_then() {
 }
 
 #[test]
+fn an_awaited_task_without_a_merge_must_be_merged_first() {
+    in_repo(|repo| {
+        repo.agent("helper", &[], "touch helper");
+        repo.run(&["add", "--name", "plain", "true"]);
+        repo.stacked(
+            "user",
+            &["--after-task", "helper", "--after-task", "plain"],
+            "cp helper user",
+        );
+        repo.work();
+        assert_eq!(repo.agent_runs(), 1);
+        repo.sh("git merge -q leasehold/helper");
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "A user");
+    });
+}
+
+#[test]
 fn a_turn_waits_unclaimed_for_a_pending_merge() {
     in_repo(|repo| {
         // The first check is the task's own.
@@ -210,7 +228,8 @@ fn after_a_rebuild_no_agent_runs_without_the_work_that_it_follows() {
         repo.commit("sed -i 1s/.*/user/ a");
         assert_has(repo.run(&["report"]), "NOT READY  leasehold merge rows.1");
         repo.run(&["reply", "rows.3", "cp two three"]);
-        repo.run(&["merge", "rows.2"]);
+        repo.work();
+        assert_has(repo.says(0, &["merge", "rows.2"]), "waits until rows.1 is merged");
         repo.work();
         assert_eq!(repo.agent_runs(), 3);
         assert_has(repo.says(5, &["wait", "rows.2"]), "merge:rows.2 waits until rows.1 is merged");

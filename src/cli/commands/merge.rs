@@ -16,7 +16,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::{environment, selection};
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::queued::say_why_it_waits;
+use crate::cli::output::queued::{say_if_stuck, say_why_it_waits};
 use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
 use crate::view::harmless::harmless;
@@ -152,6 +152,7 @@ impl Options {
         selection::report_skipped(&report.skipped);
         if let Some(first) = report.queued.first() {
             say_why_it_waits(queue, &first.id).await;
+            say_if_stuck(queue, &[&first.id]).await;
         }
         let mut codes = Vec::new();
         for queued in report.queued.iter().filter(|_| self.wait) {

@@ -280,6 +280,14 @@ async fn conclude(
     if only.is_none() && (waited.merges.is_empty() || !waited.ended.is_empty()) {
         failure::say(&outcome::summary(&waited, &states));
     }
+    // It is a step of the merge queue that no longer decides anything.
+    if let Some(id) = only.filter(|_| waited.ended.is_empty() && waited.merges.is_empty())
+        && waited.is_success()
+        && let Ok(task) = queue.task(id).await
+        && let Ok(work) = queue.work_state(&task).await
+    {
+        outcome::say_work(queue, &[&work]).await;
+    }
     hosts::say(queue, &waited.ended).await;
     if !waited.unfinished.is_empty() {
         return Err(Failure::Unknown(format!("{TIMED_OUT}; {}", advice(only))));

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use leasehold::client::NewBatch;
+use leasehold::client::{NewBatch, StuckTask};
 use leasehold::domain::batch::task_name;
 use leasehold::domain::describe::quoted;
 use leasehold::domain::gpus::VISIBLE_DEVICES;
@@ -291,6 +291,13 @@ pub(crate) async fn warn_of_size(queue: &Queue, id: &str) {
     size_warnings(queue, id).await.iter().flatten().for_each(|warning| failure::warn(warning));
 }
 
+/// Names the earlier work that needs the user before any of these tasks can start.
+pub(crate) async fn say_if_stuck(queue: &Queue, ids: &[&str]) {
+    let mut stuck = queue.stuck_tasks().await.unwrap_or_default();
+    stuck.retain(|one| ids.contains(&one.task.id.as_str()));
+    StuckTask::in_words(&stuck).iter().for_each(|sentence| failure::say(sentence));
+}
+
 async fn say_obstacle(queue: &Queue, id: &str, is_new: bool, batch: Option<&str>) {
     let queue = &abridged(queue);
     let is_held = is_new && queue.task(id).await.is_ok_and(|task| task.is_paused());
@@ -317,6 +324,9 @@ async fn say_obstacle(queue: &Queue, id: &str, is_new: bool, batch: Option<&str>
             return;
         };
         finding = limit;
+    }
+    if is_new && finding.check == TASK {
+        say_if_stuck(queue, &[id]).await;
     }
     // The user asked for a hold, a start time, another task or a retry. Tasks of a dead worker are adopted soon.
     let has_start_time = finding.short.at.is_some() && finding.check != "limit";

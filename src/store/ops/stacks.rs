@@ -8,7 +8,7 @@ use super::limits::closed_for_good;
 use super::state_tokens::set_token;
 use super::submits::Submit;
 use super::tasks::settings_of;
-use crate::domain::capability::{BEHIND, has_option, is_behind, is_paused, is_stacked_turn};
+use crate::domain::capability::{BEHIND, is_behind, is_paused, is_stacked_turn};
 use crate::domain::merge::{self, MergeRequest, base_branch, limit_name};
 use crate::domain::status::Status;
 use crate::domain::work::order::{Earlier, Order};
@@ -122,7 +122,7 @@ fn add_rows(conn: &mut AnyConn, order: &mut Order) -> QueryResult<()> {
     Ok(())
 }
 
-/// The tasks with the option `merge` that must complete before each of these. A batch stands for its tasks.
+/// The tasks with a worktree that must complete before each of these. A batch stands for its tasks.
 fn merged_dependencies(
     conn: &mut AnyConn,
     task_ids: &[String],
@@ -141,12 +141,11 @@ fn merged_dependencies(
     }
 
     let ids = Ids::new(conn, tasks.values().flatten());
-    let needs =
-        schedule_runs::table.select((schedule_runs::id, schedule_runs::required_capabilities));
-    let mut merged: Vec<(String, Option<JsonText>)> =
-        Kept(needs.filter(ids.have("id"))).load(conn)?;
-    merged.retain(|(_, needs)| has_option(needs.as_ref().map(|it| &*it.0), "merge"));
-    let merged: HashSet<String> = merged.into_iter().map(|(id, _)| id).collect();
+    let with_worktree = schedule_runs::table
+        .select(schedule_runs::id)
+        .filter(schedule_runs::execution_target.eq(worktree::TARGET))
+        .filter(ids.have("id"));
+    let merged: HashSet<String> = with_worktree.load(conn)?.into_iter().collect();
 
     let mut found: HashMap<String, Vec<String>> = HashMap::new();
     for (id, after) in edges {
