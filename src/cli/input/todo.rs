@@ -86,7 +86,7 @@ fn items(text: &str, is_markdown: bool) -> Result<Vec<TodoItem>, String> {
     let mut last = None;
     for (index, item) in list.items.iter().enumerate() {
         let Some(number) = number(&item.text) else { continue };
-        // Numbers that go on belong to one list, whatever stands between them.
+        // Consecutive numbers belong to one list, even with other text between them.
         let continues = |(at, previous): &(usize, u64)| {
             item.is_adjacent && at + 1 == index || number == previous + 1
         };

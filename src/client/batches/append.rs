@@ -34,7 +34,7 @@ pub(super) struct Choice {
 
 /// The batches that an append continues.
 pub(super) struct Series {
-    /// The one that gets the new rows.
+    /// The batch that gets the new rows.
     pub earlier: Option<BatchRow>,
     /// Others of that name and template, whose rows are not queued again either.
     pub others: Vec<BatchRow>,

@@ -27,7 +27,7 @@ pub struct Appended {
     pub repeated: usize,
     /// The earlier rows from which a new one differs only in notation, or in a column that the template does not use.
     pub lookalikes: Vec<TaskRef>,
-    /// What has become of the items, if the batch is a [list](super::NewBatch::of_list).
+    /// The changes to the items, if the batch is a [list](super::NewBatch::of_list).
     pub list: ListChanges,
     /// The names of the new tasks that resemble the `lookalikes`.
     pub(super) resembling: Vec<String>,
@@ -71,7 +71,7 @@ pub struct ListChanges {
     pub passed_over: usize,
 }
 
-/// An item that differs from what was queued before.
+/// An item that is new, or has changed since the last append.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ListedItem {
@@ -79,7 +79,7 @@ pub struct ListedItem {
     pub name: String,
     /// Its first line, without the bullet.
     pub title: String,
-    /// What has become of it.
+    /// How the append has handled it.
     pub change: ItemChange,
     /// The name of the task that a new or moved item follows.
     pub follows: Option<String>,
@@ -87,7 +87,7 @@ pub struct ListedItem {
     pub is_ticked: bool,
 }
 
-/// What has become of a [`ListedItem`].
+/// How an append has handled a [`ListedItem`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ItemChange {

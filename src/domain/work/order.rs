@@ -58,7 +58,7 @@ pub(crate) struct Order {
     pub earlier: HashMap<String, Earlier>,
     /// The waiting replies and merges. For those of a row, the task that stands for that row.
     pub later_steps: HashMap<String, Option<String>>,
-    /// The earlier work of which the merged branch has some version. That is enough for a later step.
+    /// Earlier work with at least one turn in the merged branch. Replies and merges do not wait for it.
     pub offered: HashSet<String>,
 }
 
