@@ -20,6 +20,7 @@ pub use crate::client::studio::{
 pub use crate::client::work_state::is_piece_of_work;
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
+pub use crate::domain::isolation::Exposed;
 pub use crate::domain::resources::{OMP_THREADS, TASK_CPUS, memory_in_words};
 pub use crate::domain::sizes::{SIZE_FIELDS, parse_memory};
 pub use crate::domain::title::{BODIES, TITLE};
@@ -31,11 +32,11 @@ pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_signals_blocked};
 pub use crate::report::work::{joint_advice, mark_of};
 pub use crate::store::meter::{Meter, Reading, Stage};
-pub use crate::worktree::trial::{IsolatedTrial, isolation_problem};
+pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem};
 pub use crate::worktree::{
-    CASE_MARK, DiffFile, DiffRange, INSTALLED, MIRRORS_MARK, PUBLISHED, PatchOptions, Proposal,
-    REBASED, USERS_REFERENCES, checks_directory, clash_by_case, displaced_branch, git_command,
-    has_uncommitted, included_files, lacks_packages,
+    CASE_MARK, DiffFile, DiffRange, Fault, INSTALLED, MIRRORS_MARK, PUBLISHED, PatchOptions,
+    Proposal, REBASED, USERS_REFERENCES, checks_directory, clash_by_case, displaced_branch,
+    git_command, has_uncommitted, included_files, lacks_packages,
 };
 
 /// How a wait has ended.
@@ -83,3 +84,8 @@ pub fn set_project_check(spec: &mut crate::Spec, check: Option<crate::types::Wor
 
 /// Begins the name of each merged branch.
 pub const MERGED_PREFIX: &str = crate::domain::merge::MERGED_PREFIX;
+
+/// Whether experiments follow the passed check of a task with these settings.
+pub fn proves(settings: &crate::types::TaskSettings) -> bool {
+    settings.proves()
+}

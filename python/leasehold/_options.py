@@ -81,6 +81,9 @@ class _Changeable(_Replaceable, _AddressSpace, total=False):
     squash: bool | None
     stack: bool | None
     isolate: bool | str | None
+    check_paths: str | Iterable[str] | None
+    check_env: str | Iterable[str] | None
+    prove: bool | None
     parallel_checks: int | None
     timeout: Duration | None
     idle_timeout: Duration | None

@@ -34,7 +34,7 @@ pub struct Briefing {
     /// The command line of the check.
     pub(crate) check: Option<String>,
     /// Whether the check runs without the network.
-    pub(crate) is_check_offline: bool,
+    pub(crate) isolation: Isolation,
     pub(crate) network: Network,
     pub(crate) has_worktree: bool,
     /// Whether that tree gets the dependencies of the checkout.
@@ -55,7 +55,7 @@ impl Briefing {
             options: settings.agent.clone().unwrap_or_default(),
             has_idle_timeout: settings.idle_timeout.is_some(),
             check: settings.check_line().map(|line| cut(&masked(&line), MAX_CHECK)),
-            is_check_offline: settings.isolation() == Isolation::Full,
+            isolation: settings.isolation(),
             network: settings.network(),
             has_worktree: settings.worktree.is_some(),
             is_prepared: settings.worktree.is_some() && !settings.options().no_prepare,

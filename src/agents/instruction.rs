@@ -7,6 +7,7 @@ use regex_lite::Regex;
 use super::{Briefing, regex};
 use crate::domain::agent_options::Access;
 use crate::domain::agent_outcome::AgentOutcome;
+use crate::domain::isolation::Isolation;
 use crate::domain::network::Network;
 
 const UNATTENDED: &str = "You are running unattended, as a queued task. Nobody is watching, so nobody can answer or approve \
@@ -54,7 +55,11 @@ impl Briefing {
             format!("Your commands can reach {reach}. Install any dependency that this branch adds, also if you did so in an earlier turn.")
         });
         let check = self.check.iter().map(|check| {
-            let place = if self.is_check_offline { ", without the network" } else { "" };
+            let place = match self.isolation {
+                Isolation::Off | Isolation::Files => "",
+                Isolation::Full => ", without the network",
+                Isolation::Strict => ", without the network, and without the user's files and variables unless they were named for it",
+            };
             format!("After you end, this check must pass{place}: `{check}`. Do not remove or skip tests, or weaken the check, to make it pass.")
         });
         check.chain(network).collect()

@@ -19,8 +19,12 @@ pub(crate) struct Unchecked {
     /// See [`ClaimedTask::request`](crate::domain::run::ClaimedTask::request).
     pub request: u64,
     pub attempt: i32,
-    pub turn: Turn,
+    /// Absent for a plain command.
+    pub turn: Option<Turn>,
     pub started_at: f64,
     pub leftovers: u64,
     pub stdout: Vec<u8>,
+    /// How many attempts have passed the check, and have begun the experiments after it.
+    #[serde(default)]
+    pub begun_proofs: u32,
 }

@@ -111,6 +111,9 @@ pub use crate::domain::consistency::Fault;
 pub use crate::domain::dispatch::DispatchStatus;
 pub use crate::domain::merge::{ResultState, TaskResult};
 pub use crate::domain::spec::NewTaskRefusal;
+pub use crate::domain::work::evidence::{
+    NewTests, OldTests, PlantedTest, TestEvidence, Uncertainty,
+};
 pub use crate::domain::work::state::{WorkReason, WorkState};
 pub use crate::domain::work::tally::WorkTally;
 pub use crate::guardian::{GapCause, LogGap, LogStream};

@@ -6,10 +6,11 @@ use super::{Changes, MergedBranch, Queue};
 use crate::domain::checkouts::Home;
 use crate::domain::merge::Work;
 use crate::domain::secret::masked;
+use crate::domain::work::evidence::TestEvidence;
 use crate::domain::worktree::Worktree;
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
-use crate::store::ops::{SetNote, notes, stored_results, work_items};
+use crate::store::ops::{SetNote, notes, stored_results, stored_turns, work_items};
 use crate::worktree::{DiffRange, Logged, Repository};
 
 /// The name of a note of this kind. Each user of a store has their own.
@@ -85,6 +86,8 @@ pub struct MergedResult {
     pub head: String,
     /// Whether that commit was reviewed.
     pub reviewed: Reviewed,
+    /// What the tests prove about that commit.
+    pub evidence: Option<TestEvidence>,
 }
 
 /// The ends of a task's diff. `None` for the copy in the store.
@@ -214,9 +217,12 @@ pub async fn merged_review(
     let works = || logged.iter().filter_map(|commit| commit.work.as_ref());
     let marks = marks(queue).await?;
     let items = queue.read(work_items(works().map(|it| it.task_id.to_string()).collect())).await?;
+    let turns =
+        queue.read(stored_turns(works().map(|it| it.tree_id.to_string()).collect())).await?;
     let result = |Work { name, tree_id, task_id, head, .. }: Work| MergedResult {
         title: items.get(&*task_id).filter(|item| item.is_agent).map(|item| item.title.clone()),
         reviewed: Reviewed::of(&marks, &tree_id, &head),
+        evidence: turns.get(&*tree_id).and_then(|turns| turns.evidence_of(&head)),
         task_id: task_id.to_string(),
         name,
         head: head.to_string(),

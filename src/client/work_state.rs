@@ -270,6 +270,7 @@ impl Queue {
             ..means_of_turns(&turns)
         };
         let repaired = self.repaired_request(last_merge).await?;
+        let evidence = turns.evidence_of(&stored.tree.head);
         let details = Details {
             turn: &turns.latest,
             last_merge,
@@ -281,6 +282,7 @@ impl Queue {
             old_merged_branch: git.branch.old_merged_branch.as_deref(),
             host: stored.tree.imported_host().unwrap_or(&stored.tree.host),
             git_error: git.error.as_deref(),
+            evidence: evidence.as_ref(),
         };
         let asking_repair = last_merge.filter(|_| facts.merge == MergeOutcome::RepairAsks);
         let subject = asking_repair.unwrap_or(&turns.latest);

@@ -115,7 +115,7 @@ const SECRET_PARTS: &[&str] = &["COOKIE", "DSN", "KEY", "KEYS", "PASS", "PAT", "
 const SECRET_NAMES: &[&str] =
     &["COMPOSER_AUTH", "DOCKER_AUTH_CONFIG", "OTEL_EXPORTER_OTLP_HEADERS"];
 
-pub(super) fn matches(names: &[&str], name: &OsStr) -> bool {
+pub(crate) fn matches(names: &[&str], name: &OsStr) -> bool {
     names.iter().any(|pattern| match pattern.as_bytes() {
         [prefix @ .., b'*'] => name.as_bytes().starts_with(prefix),
         whole => name.as_bytes() == whole,
@@ -159,7 +159,7 @@ pub(crate) fn is_services_key(name: &OsStr) -> bool {
         && !matches(&["PGPASSWORD", "MYSQL_PWD"], name)
 }
 
-pub(super) fn looks_secret(name: &OsStr, value: &OsStr) -> bool {
+pub(crate) fn looks_secret(name: &OsStr, value: &OsStr) -> bool {
     let (upper, value) = (name.to_string_lossy().to_ascii_uppercase(), value.to_string_lossy());
     // The path of a file with credentials says which account is meant, and is no secret itself.
     if value.starts_with('/') && SERVICES.iter().any(|service| matches(service.endpoints, name)) {

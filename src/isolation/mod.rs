@@ -1,33 +1,43 @@
 //! Runs a check or a setup command under bubblewrap.
 //!
-//! The command sees the whole machine read-only, since tests need toolchains from anywhere. [`mounts`] then hides the credentials,
-//! the sockets and the queue, and makes the tree writable. No overlays are used: they need bubblewrap 0.11, and break `rm` and
-//! `rename`.
+//! At the levels `true` and `"files"` the command sees the whole machine read-only, and [`secrets`] hides the usual credentials.
+//! At [`strict`] it sees only what tests are known to need. Each level hides the [`sockets`] and the queue, makes the tree
+//! writable, and lends the user's [`caches`].
 
+mod caches;
 mod mounts;
 mod secrets;
+mod sockets;
+mod strict;
+mod view;
 
 use std::ffi::OsString;
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::time::SystemTime;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use mounts::View;
+pub(crate) use strict::TOOL_CACHES;
+pub(crate) use view::View;
 
 use crate::domain::isolation::Isolation;
 use crate::environment::Variables;
 use crate::process::disk::is_real;
-use crate::process::os::procfs::{MOUNT_IN_SANDBOX, restricts_namespaces};
+use crate::process::os::procfs::restricts_namespaces;
 use crate::process::program::find;
 use crate::process::search_path::absolute_only;
 use crate::process::temp_file::OwnedFile;
-use mounts::Mounts;
+use mounts::{Mount, Mounts};
 
 const CONTAINER_MARKS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
-/// Unlike bubblewrap, the shell exits with 126 or 127 if the program cannot be run.
-const LAUNCHER: [&str; 5] = ["--", "/bin/sh", "-c", "exec \"$@\"", "sh"];
+const NAMESPACES: [&str; 5] =
+    ["--unshare-user", "--unshare-pid", "--unshare-ipc", "--cap-drop", "ALL"];
+/// The sandbox writes to this file before it runs the command.
+const STARTED: &str = "/tmp/.leasehold/started";
+/// A path can vanish between our look at it and its mount. Each further try needs one more such accident to fail.
+const MAX_TRIES: u32 = 8;
 
 /// What isolation depends on, on the machine that runs the task.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -43,8 +53,9 @@ pub(crate) struct Isolator {
 /// A bubblewrap that was seen to start.
 #[derive(Debug, Clone)]
 pub(crate) struct Bubblewrap {
-    /// The program, and the arguments that all levels share.
-    command: Vec<OsString>,
+    program: PathBuf,
+    /// Whether the sandbox gets its own list of processes.
+    has_proc: bool,
     queue: Vec<PathBuf>,
 }
 
@@ -52,10 +63,32 @@ pub(crate) struct Bubblewrap {
 pub(crate) struct Isolated {
     pub argv: Vec<OsString>,
     pub variables: Variables,
+    started: OwnedFile,
     /// The copies of settings files without their credentials.
     _files: Vec<OwnedFile>,
     /// The files that the command must not create.
     forbidden: Vec<PathBuf>,
+}
+
+/// The attempts to start the sandbox of one command.
+pub(crate) struct Tries {
+    count: u32,
+    began: SystemTime,
+}
+
+impl Default for Tries {
+    #[expect(clippy::disallowed_methods, reason = "it is compared with the times of files")]
+    fn default() -> Tries {
+        Tries { count: 1, began: SystemTime::now() }
+    }
+}
+
+impl Tries {
+    /// Call it if the sandbox has not started. Returns whether to try again.
+    pub(crate) fn repeat(&mut self) -> bool {
+        self.count += 1;
+        self.count <= MAX_TRIES
+    }
 }
 
 impl Isolator {
@@ -65,23 +98,9 @@ impl Isolator {
         let program = find("bwrap".as_ref(), Some(&path), None)
             .map_err(|_| "isolation needs bwrap; install the package bubblewrap".to_owned())?;
         let start = |has_proc: bool| {
-            let mut command = vec![program.clone().into_os_string()];
-            let shared = "--unshare-user --unshare-pid --unshare-ipc --cap-drop ALL --ro-bind / / --dev /dev";
-            command.extend(shared.split(' ').map(Into::into));
-            command.extend(MOUNT_IN_SANDBOX.iter().filter(|_| has_proc).map(Into::into));
-            let mut trial = Command::new(&program);
-            trial
-                .args(&command[1..])
-                .args(network_flag(level))
-                .args(["--", "/bin/sh", "-c", ":"])
-                .stdin(Stdio::null());
-            match trial.output() {
-                Ok(output) if output.status.success() => {
-                    Ok(Bubblewrap { command, queue: self.queue.clone() })
-                }
-                Ok(output) => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
-                Err(error) => Err(error.to_string()),
-            }
+            let found =
+                Bubblewrap { program: program.clone(), has_proc, queue: self.queue.clone() };
+            found.try_mounts(level, &Mounts::of_machine(has_proc)).map(|()| found)
         };
         start(true).or_else(|why| match start(false) {
             Ok(weaker) if self.may_share_proc => Ok(weaker),
@@ -92,10 +111,6 @@ impl Isolator {
             }
         })
     }
-}
-
-fn network_flag(level: Isolation) -> Option<&'static str> {
-    (level == Isolation::Full).then_some("--unshare-net")
 }
 
 fn remedy(lacks_only_proc: bool, is_restricted: bool, is_contained: bool) -> &'static str {
@@ -120,6 +135,30 @@ fn remedy(lacks_only_proc: bool, is_restricted: bool, is_contained: bool) -> &'s
 }
 
 impl Bubblewrap {
+    fn arguments(&self, level: Isolation, mounts: &Mounts) -> Vec<OsString> {
+        let flags = NAMESPACES.into_iter().chain(level.is_offline().then_some("--unshare-net"));
+        let program = self.program.clone().into_os_string();
+        [program].into_iter().chain(flags.map(Into::into)).chain(mounts.arguments()).collect()
+    }
+
+    /// Starts a sandbox that does nothing. An error has the words of bubblewrap.
+    fn try_mounts(&self, level: Isolation, mounts: &Mounts) -> Result<(), String> {
+        let mut trial = Command::new(&self.program);
+        trial.args(&self.arguments(level, mounts)[1..]).args(["--", "/bin/sh", "-c", ":"]);
+        match trial.stdin(Stdio::null()).output() {
+            Ok(output) if output.status.success() => Ok(()),
+            Ok(output) => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
+            Err(error) => Err(error.to_string()),
+        }
+    }
+
+    /// That needs bubblewrap 0.11, and a directory without mounts in it.
+    fn can_overlay(&self, directories: &[PathBuf]) -> bool {
+        let mut mounts = Mounts::of_machine(self.has_proc);
+        directories.iter().for_each(|directory| mounts.put(directory, Mount::Overlay));
+        self.try_mounts(Isolation::Files, &mounts).is_ok()
+    }
+
     /// Wraps a command with its whole environment. It keeps the current directory.
     pub(crate) fn wrap(
         &self,
@@ -127,20 +166,46 @@ impl Bubblewrap {
         view: &View,
         command: impl IntoIterator<Item = OsString>,
         mut variables: Variables,
+        tries: &Tries,
     ) -> std::io::Result<Isolated> {
-        let mut mounts = Mounts::new(level, view, &self.queue, &variables);
-        let files = secrets::hide(&mut mounts, &mut variables, &view.explicit)?;
-        mounts.add_own_directories(view, &mut variables);
-        let mut argv = self.command.clone();
-        argv.extend(network_flag(level).map(Into::into).into_iter().chain(mounts.arguments()));
+        let is_strict = level == Isolation::Strict;
+        let mut mounts = if is_strict {
+            strict::mounts(self.has_proc, &variables)
+        } else {
+            Mounts::of_machine(self.has_proc)
+        };
+        view.add_to(&mut mounts, level, &self.queue, &variables);
+        caches::lend(&mut mounts, view, &variables, &|directories| self.can_overlay(directories));
+        sockets::hide(&mut mounts, level, (tries.count > 1).then_some(tries.began));
+        let files = secrets::hide_files(&mut mounts, &variables, is_strict)?;
+        // Last, since the user may have named a file with credentials.
+        view.exposed_paths(&variables).for_each(|path| mounts.uncover(&path));
+
+        secrets::remove_variables(&mut variables, &view.explicit);
+        if is_strict {
+            strict::remove_variables(&mut variables, &view.explicit);
+        }
+        caches::add_own_directories(&mut mounts, view, &mut variables);
+        let started = OwnedFile::create(b"")?;
+        mounts.put(STARTED.as_ref(), Mount::Writable(started.path().into()));
+        let mut argv = self.arguments(level, &mounts);
         // These may lead to the tree, and would load its libraries into bubblewrap itself.
         let of_loader =
             variables.extract_if(.., |name, _| name.as_encoded_bytes().starts_with(b"LD_"));
         argv.extend(of_loader.flat_map(|(name, value)| ["--setenv".into(), name, value]));
-        argv.extend(LAUNCHER.map(Into::into).into_iter().chain(command));
+        // Unlike bubblewrap, the shell exits with 126 or 127 if the program cannot be run.
+        let launcher = ["--", "/bin/sh", "-c", &format!("echo >{STARTED}; exec \"$@\""), "sh"];
+        argv.extend(launcher.map(Into::into).into_iter().chain(command));
         let is_absent = |path: &&PathBuf| path.symlink_metadata().is_err();
         let forbidden = view.protected.iter().filter(is_absent).cloned().collect();
-        Ok(Isolated { argv, variables, _files: files, forbidden })
+        Ok(Isolated { argv, variables, started, _files: files, forbidden })
+    }
+}
+
+impl Isolated {
+    /// Whether the command has begun. bubblewrap exits with 1 if it cannot set up the sandbox, as failed tests do.
+    pub(crate) fn has_started(&self) -> std::io::Result<bool> {
+        Ok(self.started.path().metadata()?.len() > 0)
     }
 }
 

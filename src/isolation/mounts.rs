@@ -1,47 +1,30 @@
 //! The file system that an isolated command sees. A mount on a deeper path overrides those above it.
 
 use std::collections::BTreeMap;
-use std::env::split_paths;
 use std::ffi::{OsStr, OsString};
 use std::fs;
-use std::os::unix::fs::FileTypeExt;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use crate::domain::isolation::Isolation;
+use rustix::process::{getegid, geteuid};
+
 use crate::environment::Variables;
-use crate::process::disk::{children, is_real};
-use crate::process::os::procfs::unix_sockets;
-
-/// These hold the sockets and the temporary files of other programs.
-const PRIVATE: [&str; 4] = ["/tmp", "/var/tmp", "/dev/shm", "/run"];
-/// The beginnings of the names of sockets that count as the network.
-const DATABASES: [&str; 5] = [".s.PGSQL.", "mysql", "mariadb", "redis", "mongodb-"];
-/// Without this socket of SSSD, a user from a directory service has no name.
-const USER_NAMES: &str = "nss";
-const GPUS: [&str; 4] = ["nvidia", "dri", "kfd", "dxg"];
-/// Many tools create a directory in these at their first start. Each has its variable and its default in the home directory.
-const OWN: [(&str, &str); 2] = [("XDG_CONFIG_HOME", ".config"), ("XDG_CACHE_HOME", ".cache")];
-
-/// What a command may do with the files of its project.
-#[derive(Debug, Default)]
-pub(crate) struct View {
-    pub writable: Vec<PathBuf>,
-    /// Paths inside those that it can neither change nor create.
-    pub protected: Vec<PathBuf>,
-    pub hidden: Vec<PathBuf>,
-    /// These stay readable inside a hidden or temporary directory.
-    pub readable: Vec<PathBuf>,
-    /// The variables that the task sets itself.
-    pub explicit: Vec<String>,
-}
+use crate::process::os::procfs::PROCESSES;
 
 #[derive(Debug, PartialEq)]
 pub(super) enum Mount {
-    Writable,
+    /// This file or directory.
+    Writable(PathBuf),
     /// This file or directory, read-only.
     Readable(PathBuf),
+    /// The machine's directory. What the command writes there is discarded afterwards.
+    Overlay,
     Link(PathBuf),
     Device,
+    /// A directory with the harmless devices.
+    BasicDevices,
+    /// The list of the sandbox's processes.
+    Processes,
     /// An empty directory that is discarded afterwards.
     Private,
     /// An empty directory that is read-only.
@@ -68,67 +51,82 @@ pub(super) fn home_in(variables: &Variables, name: &str, default: &str) -> Optio
         .or_else(|| Some(path_in(variables, "HOME")?.join(default)))
 }
 
+/// The path without links, if it exists and a sandbox can reach it. Even root cannot enter another user's private directory there,
+/// and bubblewrap fails on a mount in one.
+pub(super) fn resolved(path: &Path) -> Option<PathBuf> {
+    let real = path.is_absolute().then(|| path.canonicalize())?.ok()?;
+    let can_enter = |directory: &Path| {
+        let Ok(found) = directory.metadata() else { return false };
+        let bit = if found.uid() == 0 {
+            0o100
+        } else if found.gid() == getegid().as_raw() {
+            0o010
+        } else {
+            0o001
+        };
+        found.mode() & bit != 0
+    };
+    // Any other user has the same rights inside and outside.
+    (!geteuid().is_root() || real.ancestors().skip(1).all(can_enter)).then_some(real)
+}
+
 impl Mounts {
-    pub fn new(level: Isolation, view: &View, queue: &[PathBuf], variables: &Variables) -> Mounts {
-        let mut mounts = Mounts(BTreeMap::new());
-        let private = PRIVATE.iter().map(Path::new).chain(path_in(variables, "XDG_RUNTIME_DIR"));
-        let private = private.filter_map(|path| path.canonicalize().ok());
-        mounts.0.extend(private.map(|path| (path, Mount::Private)));
-        // NixOS finds all programs through links in `/run`.
-        for path in children("/run".as_ref()) {
-            mounts.0.extend(fs::read_link(&path).ok().map(|target| (path, Mount::Link(target))));
-        }
-        let devices = children("/dev".as_ref()).into_iter().filter(|path| has_name(path, &GPUS));
-        mounts.0.extend(devices.map(|path| (path, Mount::Device)));
-        // A home or a toolchain may be in a temporary directory. fnm keeps its links in the runtime directory.
-        let search = variables.get(OsStr::new("PATH")).into_iter().flat_map(split_paths);
-        let tools = search.flat_map(|bin| {
-            [bin.parent().filter(|_| bin.ends_with("bin")).map(Into::into), Some(bin)]
-        });
-        let hidden: Vec<&PathBuf> = view.hidden.iter().chain(queue).collect();
-        for path in path_in(variables, "HOME").map(Into::into).into_iter().chain(tools.flatten()) {
-            let real: PathBuf = path.canonicalize().unwrap_or_default();
-            if !hidden.iter().any(|outer| real.starts_with(outer)) {
-                mounts.show(&path);
-                mounts.show(&real);
-            }
-        }
-        view.readable.iter().for_each(|path| mounts.show(path));
-        hidden.iter().for_each(|path| mounts.hide(path));
-        mounts.0.extend(
-            view.writable
-                .iter()
-                .filter(|path| is_real(path))
-                .map(|path| (path.clone(), Mount::Writable)),
-        );
-        // Again, for those that were just hidden.
-        view.readable.iter().for_each(|path| mounts.show(path));
-        let protected = view.protected.iter().filter(|path| is_real(path));
-        mounts.0.extend(protected.map(|path| (path.clone(), Mount::Readable(path.clone()))));
-        if level == Isolation::Files {
-            fs::canonicalize("/etc/resolv.conf").iter().for_each(|file| mounts.show(file));
-        }
-        // A socket is reachable through a read-only mount.
-        for socket in sockets() {
-            match socket.ends_with(USER_NAMES)
-                || level == Isolation::Files && has_name(&socket, &DATABASES)
-            {
-                true => mounts.show(&socket),
-                false => mounts.hide(&socket),
-            }
-        }
-        mounts
+    /// The whole machine, read-only.
+    pub fn of_machine(has_proc: bool) -> Mounts {
+        Mounts::on(Mount::Readable("/".into()), has_proc)
     }
 
-    fn is_visible(&self, path: &Path) -> bool {
+    /// Only the devices and the processes.
+    pub fn of_nothing(has_proc: bool) -> Mounts {
+        Mounts::on(Mount::Empty, has_proc)
+    }
+
+    fn on(root: Mount, has_proc: bool) -> Mounts {
+        let processes = if has_proc { Mount::Processes } else { Mount::Readable(PROCESSES.into()) };
+        let all = [("/", root), ("/dev", Mount::BasicDevices), (PROCESSES, processes)];
+        Mounts(all.into_iter().map(|(path, mount)| (path.into(), mount)).collect())
+    }
+
+    pub fn put(&mut self, path: &Path, mount: Mount) {
+        self.0.insert(path.into(), mount);
+    }
+
+    /// Whether the command sees what the machine has at this path.
+    pub fn is_visible(&self, path: &Path) -> bool {
         let nearest = path.ancestors().find_map(|outer| self.0.get(outer));
         !matches!(nearest, Some(Mount::Private | Mount::Empty | Mount::Blank))
     }
 
-    fn show(&mut self, path: &Path) {
-        if path.is_absolute() && path.exists() && !self.is_visible(path) {
-            self.0.entry(path.into()).or_insert_with(|| Mount::Readable(path.into()));
+    /// Makes a path readable, unless exactly this one was hidden.
+    pub fn show(&mut self, path: &Path) {
+        if let Some(real) = self.follow(path).filter(|real| !self.is_visible(real)) {
+            self.0.entry(real.clone()).or_insert(Mount::Readable(real));
         }
+    }
+
+    /// Makes a path readable, also if it was hidden.
+    pub fn uncover(&mut self, path: &Path) {
+        let Some(real) = self.follow(path) else { return };
+        let is_copy = matches!(self.0.get(&real), Some(Mount::Readable(_)));
+        if is_copy || !self.is_visible(&real) {
+            self.put(&real, Mount::Readable(real.clone()));
+        }
+    }
+
+    /// Returns what a path leads to, and gives the command the links on the way there.
+    pub fn follow(&mut self, path: &Path) -> Option<PathBuf> {
+        // A path that resolves has no loop.
+        let real = resolved(path)?;
+        for link in path.ancestors() {
+            if let Ok(target) = fs::read_link(link)
+                && let Some((directory, name)) =
+                    link.parent().and_then(resolved).zip(link.file_name())
+            {
+                self.follow(&directory.join(&target));
+                self.0.entry(directory.join(name)).or_insert(Mount::Link(target));
+            }
+        }
+        Some(real)
     }
 
     pub fn hide(&mut self, path: &Path) {
@@ -138,10 +136,8 @@ impl Mounts {
     /// Covers what a path leads to, if the command could see that.
     pub fn replace(&mut self, path: &Path, mount: Mount) {
         let is_above_mount = |real: &PathBuf| self.0.keys().any(|inner| inner.starts_with(real));
-        let real = path
-            .canonicalize()
-            .ok()
-            .filter(|real| real.parent().is_some() && real != Path::new("/dev/null"));
+        let real =
+            resolved(path).filter(|real| real.parent().is_some() && real != Path::new("/dev/null"));
         if let Some(real) = real.filter(|real| {
             self.is_visible(real) || is_above_mount(real) && !self.0.contains_key(real)
         }) {
@@ -149,45 +145,30 @@ impl Mounts {
         }
     }
 
-    /// Gives the command temporary directories, and writable ones with links to the user's settings and caches.
-    pub fn add_own_directories(&mut self, view: &View, variables: &mut Variables) {
-        for name in ["TMPDIR", "TMP", "TEMP"] {
-            variables.entry(name.into()).and_modify(|value| *value = "/tmp".into());
-        }
-        for (name, default) in OWN {
-            let users = home_in(variables, name, default).unwrap_or_default();
-            if view.writable.iter().any(|outer| users.starts_with(outer)) {
-                continue;
-            }
-            let own = Path::new("/tmp/.leasehold").join(default);
-            let entries = children(&users)
-                .into_iter()
-                .filter(|path| self.is_visible(&path.canonicalize().unwrap_or_default()));
-            let links =
-                entries.filter_map(|path| Some((own.join(path.file_name()?), Mount::Link(path))));
-            let links: Vec<_> = links.collect();
-            self.0.extend(links.into_iter().chain([(own.clone(), Mount::Private)]));
-            variables.insert(name.into(), own.into());
-        }
-    }
-
     pub fn arguments(&self) -> Vec<OsString> {
         let mut arguments: Vec<&OsStr> = Vec::new();
         for (path, mount) in &self.0 {
             let (flag, source) = match mount {
-                Mount::Writable => ("--bind", Some(&**path)),
+                // bubblewrap starts with an empty root.
+                Mount::Empty if path.parent().is_none() => continue,
+                // A visible directory has its links already.
+                Mount::Link(_) if path.parent().is_some_and(|it| self.is_visible(it)) => continue,
+                Mount::Writable(source) => ("--bind", Some(&**source)),
                 Mount::Readable(source) => ("--ro-bind-try", Some(&**source)),
+                Mount::Overlay => {
+                    arguments.extend(["--overlay-src".as_ref(), path.as_os_str()]);
+                    ("--tmp-overlay", None)
+                }
                 Mount::Link(target) => ("--symlink", Some(&**target)),
                 Mount::Device => ("--dev-bind-try", Some(&**path)),
+                Mount::BasicDevices => ("--dev", None),
+                Mount::Processes => ("--proc", None),
                 Mount::Private | Mount::Empty => ("--tmpfs", None),
                 Mount::Blank => ("--dev-bind", Some(Path::new("/dev/null"))),
             };
-            arguments.extend(
-                [flag.as_ref()]
-                    .into_iter()
-                    .chain(source.map(Path::as_os_str))
-                    .chain([path.as_os_str()]),
-            );
+            arguments.push(flag.as_ref());
+            arguments.extend(source.map(Path::as_os_str));
+            arguments.push(path.as_os_str());
         }
         // Last, since the mounts inside them need their mount points.
         for (path, _) in self.0.iter().filter(|(_, mount)| **mount == Mount::Empty) {
@@ -195,13 +176,4 @@ impl Mounts {
         }
         arguments.into_iter().map(Into::into).collect()
     }
-}
-
-/// The files of all Unix sockets that are in use on this machine.
-fn sockets() -> Vec<PathBuf> {
-    let mut paths = unix_sockets();
-    paths.sort_unstable();
-    paths.dedup();
-    let paths = paths.into_iter().filter_map(|path| fs::canonicalize(path).ok());
-    paths.filter(|path| path.metadata().is_ok_and(|found| found.file_type().is_socket())).collect()
 }

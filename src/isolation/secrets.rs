@@ -1,10 +1,12 @@
 //! The credentials that an isolated command cannot read. docs/guides/checks.md describes these lists.
 
-use std::ffi::OsStr;
 use std::fs;
 use std::io;
+use std::path::Path;
 
 use super::mounts::{Mount, Mounts, has_name, home_in, path_in};
+use crate::agents::regex;
+use crate::environment::names::matches;
 use crate::environment::{Variables, is_agents_key, is_services_key};
 use crate::process::disk::children;
 use crate::process::temp_file::OwnedFile;
@@ -19,30 +21,52 @@ const IN_HOME: &[&str] = &[
     ".aws", ".azure", ".kube", ".docker", ".oci", ".terraform.d", ".vault-token", ".databrickscfg", ".kaggle", ".lionagi",
     ".pypirc", ".cargo/credentials", ".cargo/credentials.toml", ".gem/credentials", ".cache/huggingface/token",
     ".cache/huggingface/stored_tokens", ".local/share/keyrings", ".local/share/fish", ".local/share/atuin", ".local/state/leasehold",
+    ".histfile", ".history", ".sh_history", ".ksh_history", ".zhistory", ".zlogin", ".python_history", ".node_repl_history",
+    ".psql_history", ".mysql_history", ".sqlite_history", ".rediscli_history", ".local/share/zsh", ".local/state/zsh",
+    ".local/state/bash", ".local/share/mcfly", ".local/share/opencode", ".local/share/kwalletd", ".pki", ".librewolf", ".zen",
+    ".thunderbird", ".var/app", "snap/firefox", "snap/chromium", "snap/brave", "snap/opera", "snap/vivaldi", "snap/thunderbird",
+    ".cache/mozilla", ".cache/google-chrome", ".cache/chromium", ".cache/BraveSoftware", ".cache/microsoft-edge",
+    ".colima", ".lima", ".rd/docker.sock", ".orbstack", ".wrangler", ".fly", ".pulumi/credentials.json", ".terraformrc", ".s3cfg",
+    ".boto", ".aliyun", ".hex/hex.config", ".local/share/gem/credentials", ".local/share/uv/credentials",
 ];
 #[rustfmt::skip]
 const IN_CONFIG: &[&str] = &[
     "leasehold", "gh", "glab-cli", "git/credentials", "gcloud", "rclone", "op", "sops", "github-copilot", "pypoetry/auth.toml",
     "fish", "environment.d", "google-chrome", "chromium", "BraveSoftware", "microsoft-edge", "Code", "Cursor", "Slack",
+    "anthropic", "claude", "Claude", "mozilla", "google-chrome-beta", "google-chrome-unstable", "vivaldi", "opera", "zsh", "nushell",
+    "hub", "tea", "doctl", "hcloud", "scw", "linode-cli", ".wrangler", "netlify", "configstore", "containers/auth.json",
+    "composer/auth.json",
 ];
 /// Variables that name a file or a directory with credentials.
 #[rustfmt::skip]
 const PLACES: &[&str] = &[
     "CLAUDE_CONFIG_DIR", "CODEX_HOME", "GNUPGHOME", "GH_CONFIG_DIR", "KUBECONFIG", "DOCKER_CONFIG", "XAUTHORITY", "NETRC",
     "PGPASSFILE", "CLOUDSDK_CONFIG", "GOOGLE_APPLICATION_CREDENTIALS", "AWS_SHARED_CREDENTIALS_FILE", "SSH_AUTH_SOCK",
+    "ANTHROPIC_CONFIG_DIR", "HISTFILE", "AZURE_CONFIG_DIR", "HF_TOKEN_PATH",
 ];
-/// An install never needs these. It may need `NPM_TOKEN`.
-const FOR_PUBLISHING: [&str; 4] =
-    ["CARGO_REGISTRY_TOKEN", "GEM_HOST_API_KEY", "TWINE_PASSWORD", "UV_PUBLISH_TOKEN"];
+/// The tokens of further clouds and code hosts, and those for publishing. An install never needs these. It may need `NPM_TOKEN`.
+#[rustfmt::skip]
+const TOKENS: &[&str] = &[
+    "ARM_ACCESS_KEY", "ARM_CLIENT_CERTIFICATE_PASSWORD", "ARM_CLIENT_SECRET", "ARM_OIDC_TOKEN", "ARM_SAS_TOKEN", "AZURE_DEVOPS_EXT_PAT",
+    "ALIBABA_CLOUD_ACCESS_KEY_SECRET", "CF_API_KEY", "CF_API_TOKEN", "CLOUDFLARE_API_KEY", "CLOUDFLARE_API_TOKEN", "DIGITALOCEAN_ACCESS_TOKEN",
+    "DIGITALOCEAN_TOKEN", "FIREBASE_TOKEN", "FLY_ACCESS_TOKEN", "FLY_API_TOKEN", "HCLOUD_TOKEN", "HEROKU_API_KEY", "IBMCLOUD_API_KEY",
+    "LINODE_CLI_TOKEN", "LINODE_TOKEN", "NETLIFY_AUTH_TOKEN", "OS_PASSWORD", "PULUMI_ACCESS_TOKEN", "RAILWAY_TOKEN", "SCW_SECRET_KEY",
+    "SUPABASE_ACCESS_TOKEN", "TFE_TOKEN", "TF_TOKEN_*", "VERCEL_TOKEN", "VULTR_API_KEY",
+    "BITBUCKET_APP_PASSWORD", "BITBUCKET_TOKEN", "FORGEJO_TOKEN", "GITEA_TOKEN", "GITHUB_PAT", "GITHUB_PERSONAL_ACCESS_TOKEN",
+    "GITLAB_ACCESS_TOKEN", "GITLAB_PRIVATE_TOKEN", "GL_TOKEN",
+    "CARGO_REGISTRY_TOKEN", "DOCKERHUB_TOKEN", "DOCKER_PASSWORD", "FLIT_PASSWORD", "GEM_HOST_API_KEY", "HATCH_INDEX_AUTH", "HEX_API_KEY",
+    "MATURIN_PASSWORD", "MATURIN_PYPI_TOKEN", "NUGET_API_KEY", "PDM_PUBLISH_PASSWORD", "POETRY_PYPI_TOKEN_*", "PYPI_API_TOKEN",
+    "PYPI_TOKEN", "TWINE_PASSWORD", "UV_PUBLISH_PASSWORD", "UV_PUBLISH_TOKEN", "VSCE_PAT",
+];
 /// Programs would wait for these sockets, or fail without them.
 const OF_DESKTOP: [&str; 4] =
     ["DISPLAY", "WAYLAND_DISPLAY", "DBUS_SESSION_BUS_ADDRESS", "SSH_AUTH_SOCK"];
 
-/// Hides the files, and removes the variables. A key of another service than the agents' stays if it is `explicit`.
-pub(super) fn hide(
+/// Returns the copies that stand in for settings files.
+pub(super) fn hide_files(
     mounts: &mut Mounts,
-    variables: &mut Variables,
-    explicit: &[String],
+    variables: &Variables,
+    is_strict: bool,
 ) -> io::Result<Vec<OwnedFile>> {
     let homes = ["HOME", "GEMINI_CLI_HOME"].into_iter().filter_map(|name| path_in(variables, name));
     let mut paths: Vec<_> =
@@ -62,27 +86,50 @@ pub(super) fn hide(
         .filter(|path| path.is_symlink() && path.is_file());
     linked.chain(paths.clone()).for_each(|path| mounts.hide(&path));
 
-    // This file also names the registry.
+    // These files also name the registry.
     let mut copies = Vec::new();
     if let Some(npmrc) = home_in(variables, "NPM_CONFIG_USERCONFIG", ".npmrc") {
-        let text = fs::read_to_string(&npmrc).unwrap_or_default();
-        let is_secret = |line: &&str| {
-            (line.contains("_auth") || line.contains("_password")) && !line.contains("${")
-        };
-        if text.lines().any(|line| is_secret(&line)) {
-            let rest: String = text.split_inclusive('\n').filter(|line| !is_secret(line)).collect();
-            let copy = OwnedFile::create(rest.as_bytes())?;
-            mounts.replace(&npmrc, Mount::Readable(copy.path().into()));
-            copies.push(copy);
-        }
+        copies.extend(censor(mounts, &npmrc, |text| {
+            let is_secret = |line: &&str| {
+                (line.contains("_auth") || line.contains("_password")) && !line.contains("${")
+            };
+            text.split_inclusive('\n').filter(|line| !is_secret(line)).collect()
+        })?);
     }
+    if let Some(home) = path_in(variables, "HOME").filter(|_| is_strict) {
+        let secret = regex(
+            r"(?s)<servers>.*?</servers>|<proxies>.*?</proxies>|<properties>.*?</properties>",
+        );
+        let without = |text: &str| secret.replace_all(text, "").into_owned();
+        copies.extend(censor(mounts, &home.join(".m2/settings.xml"), without)?);
+    }
+    Ok(copies)
+}
 
-    let is_among = |names: &[&str], name: &OsStr| names.iter().any(|known| name == *known);
+/// Shows a copy in place of a file, if `without_secrets` changes its text.
+fn censor(
+    mounts: &mut Mounts,
+    file: &Path,
+    without_secrets: impl Fn(&str) -> String,
+) -> io::Result<Option<OwnedFile>> {
+    // The command cannot read it either.
+    let Ok(bytes) = fs::read(file) else { return Ok(None) };
+    let text = String::from_utf8_lossy(&bytes);
+    let rest = without_secrets(&text);
+    if rest == text {
+        return Ok(None);
+    }
+    let copy = OwnedFile::create(rest.as_bytes())?;
+    mounts.replace(file, Mount::Readable(copy.path().into()));
+    Ok(Some(copy))
+}
+
+/// A key of another service than the agents' stays if it is `explicit`.
+pub(super) fn remove_variables(variables: &mut Variables, explicit: &[String]) {
     variables.retain(|name, _| {
         let is_explicit = explicit.iter().any(|given| name == &**given);
         !is_agents_key(name)
-            && !is_among(&OF_DESKTOP, name)
-            && (is_explicit || !is_services_key(name) && !is_among(&FOR_PUBLISHING, name))
+            && !matches(&OF_DESKTOP, name)
+            && (is_explicit || !is_services_key(name) && !matches(TOKENS, name))
     });
-    Ok(copies)
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::domain::contract::Check;
-use crate::domain::isolation::Isolation;
+use crate::domain::isolation::{Exposed, Isolation};
 use crate::domain::settings::TaskSettings;
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -30,6 +30,7 @@ pub(crate) struct Place {
     /// The variables from the parameters of a batch, and harmless settings. Other values are erased when their task ends.
     pub env: BTreeMap<String, String>,
     pub rules: Rules,
+    pub exposed: Exposed,
 }
 
 /// How a check is kept apart from the machine and from other checks.
@@ -44,7 +45,7 @@ pub(crate) struct Rules {
 
 impl Rules {
     pub fn of(settings: &TaskSettings) -> Rules {
-        let shares_network = settings.agent.is_some() && settings.isolation() != Isolation::Full;
+        let shares_network = settings.agent.is_some() && !settings.isolation().is_offline();
         Rules {
             isolate: settings.options().isolate,
             turns: shares_network.then(|| settings.options().parallel_checks.unwrap_or(1)),
@@ -77,6 +78,7 @@ impl MergeCheck {
             is_prepared: !settings.options().no_prepare,
             env,
             rules: Rules::of(settings),
+            exposed: settings.options().exposed(),
         };
         Some(MergeCheck {
             check: settings.contract.as_ref()?.check.clone()?,

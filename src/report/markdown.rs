@@ -98,6 +98,7 @@ fn task_item(task: &ReportedTask) -> String {
         lines.extend(output.iter().map(|line| harmless(&line.replace('\t', "  "))));
         lines.push(fence);
     }
+    lines.extend(task.old_failure().map(|line| format!("- old tests: {}", code(line))));
     let answer = prose(task.answer.as_deref().unwrap_or_default());
     let answer: Vec<&str> = answer.lines().map(str::trim).collect();
     for (index, line) in answer.iter().enumerate() {

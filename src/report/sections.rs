@@ -2,6 +2,7 @@
 
 use super::merged::HeldResult;
 use super::{MergedBranch, Report, ReportedTask};
+use crate::domain::erased::Sort;
 use crate::domain::work::state::WorkState;
 
 /// The results with one state that are in no merged branch.
@@ -12,14 +13,15 @@ pub struct ResultGroup<'a> {
     pub state: WorkState,
     /// Their heading.
     pub title: &'static str,
-    /// Oldest first.
+    /// The marked ones first, and otherwise the oldest.
     pub tasks: Vec<&'a ReportedTask>,
     /// How many more results the report leaves out here.
     pub omitted: usize,
 }
 
 impl Report {
-    /// Everything that a merged branch holds. A result that is ready comes with its entry, if the report lists that.
+    /// Everything that a merged branch holds. A result that is ready comes with its entry, if the report lists that. Those
+    /// that are [marked](super::work::WorkSummary::is_marked) come first.
     pub fn contents_of<'a>(
         &'a self,
         branch: &'a MergedBranch,
@@ -27,14 +29,17 @@ impl Report {
         let entry = |held: &HeldResult| {
             self.results().find(|task| task.id == held.task && self.is_below_branch(task))
         };
-        branch.results.iter().map(|held| (held, entry(held))).collect()
+        let mut contents = Vec::from_iter(branch.results.iter().map(|held| (held, entry(held))));
+        contents.sort_on(|(_, task)| !task.is_some_and(|task| task.work.is_marked()));
+        contents
     }
 
     /// Groups the other results that have ended and do not need their user.
     pub fn result_groups(&self) -> Vec<ResultGroup<'_>> {
         let group = |state, title, omitted| {
             let tasks = self.results().filter(|task| task.work.state == state);
-            let tasks = tasks.filter(|task| !self.is_below_branch(task)).collect();
+            let mut tasks = Vec::from_iter(tasks.filter(|task| !self.is_below_branch(task)));
+            tasks.sort_on(|task| !task.work.is_marked());
             ResultGroup { state, title, tasks, omitted }
         };
         vec![

@@ -137,6 +137,7 @@ impl Row {
             .extend(task.unnamed_command().map(|command| Detail::Command(one_line(command))));
         row.details
             .extend(output.iter().map(|line| Detail::Output(harmless(&line.replace('\t', GAP)))));
+        row.details.extend(task.old_failure().map(|line| Detail::Output(one_line(line))));
         let answer = task.answer.as_deref().map(prose);
         if task.needs_reply() {
             let lines = answer.iter().flat_map(|answer| answer.lines());

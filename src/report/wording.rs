@@ -17,6 +17,7 @@ use crate::domain::payer::Payer;
 use crate::domain::timestamp;
 use crate::domain::words::{plural, short_id};
 use crate::domain::work::advice::Step;
+use crate::domain::work::evidence::PlantedTest;
 use crate::domain::work::state::{WorkReason, WorkState};
 
 /// Something other than the outcome of a task that needs attention.
@@ -297,11 +298,17 @@ impl ReportedTask {
             .then(|| format!("{} {verb} for this", plural(self.stuck_tasks, "item")))
     }
 
-    /// A likely cause of a red base.
+    /// What the sandbox may have to do with a failed check.
     pub(super) fn hint(&self) -> Option<&'static str> {
-        (self.work.reason == WorkReason::RedBase && self.isolation == Isolation::Full).then_some(
-            "Its check ran with `isolate = true`, and may need \"files\" for a database or a download.",
-        )
+        match (self.isolation, self.work.reason) {
+            (Isolation::Full, WorkReason::RedBase) => Some(
+                "Its check ran with `isolate = true`, and may need \"files\" for a database or a download.",
+            ),
+            (Isolation::Strict, WorkReason::RedBase | WorkReason::CheckFailed) => Some(
+                "If its check lacks a file or a variable of yours, merge it with --check-path or --check-env.",
+            ),
+            _ => None,
+        }
     }
 
     /// The duration, the cost, and notes such as `check passed`. Each may be empty.
@@ -329,21 +336,40 @@ impl ReportedTask {
             .filter(|(applies, _)| *applies)
             .map(|(_, note)| note.into())
             .collect();
+        notes.extend(self.evidence_in_words());
         notes.extend(self.host.iter().filter(|_| self.is_remote).map(|host| format!("on {host}")));
         if let Some(result) = self.result.as_ref().filter(|result| result.problem.is_none()) {
             notes.extend((result.repairs > 0).then(|| plural(result.repairs, "repair")));
         }
         // The heading of a merged branch says where its results are, and the branch's column what is not imported.
         let is_evident = !self.work.has_warnings
-            && matches!(self.work.reason, WorkReason::InMergedBranch | WorkReason::NotImported);
-        notes.extend(
-            self.work.note().filter(|_| !is_evident && self.problem().is_none()).map(Into::into),
-        );
+            && matches!(
+                self.work.reason,
+                WorkReason::InMergedBranch | WorkReason::NotImported | WorkReason::OnOwnBranch
+            );
+        if self.work.note().is_some() && !is_evident && self.problem().is_none() {
+            notes.push(self.work.brief.clone());
+        }
         [
             self.seconds.map(duration).unwrap_or_default(),
             self.total_cost.unwrap_or(self.cost).in_words().unwrap_or_default(),
             notes.join(", "),
         ]
+    }
+
+    /// What its tests prove, unless its problem says that already, or nobody wants the work.
+    fn evidence_in_words(&self) -> Option<String> {
+        let words = self.work.evidence.as_ref()?.in_words()?;
+        let is_told = self.work.evidence.as_ref()?.planted_test == PlantedTest::Passes
+            && self.status == "completed"
+            && self.problem().is_some();
+        (!is_told && self.work.state != WorkState::Dropped).then_some(words)
+    }
+
+    /// Why the old tests fail on work that is [marked](super::work::WorkSummary::is_marked), and not yet taken.
+    pub fn old_failure(&self) -> Option<&str> {
+        let is_open = self.work.is_marked() && self.work.state != WorkState::Taken;
+        self.work.evidence.as_ref().filter(|_| is_open)?.old_failure.as_deref()
     }
 
     /// The output, unless the reason already says all of it.

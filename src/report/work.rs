@@ -14,6 +14,7 @@ use crate::domain::harmless::{cut, uncoloured};
 use crate::domain::merge::{MergeRequest, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::work::advice::Step;
+use crate::domain::work::evidence::TestEvidence;
 use crate::domain::work::facts::{Facts, Location, MergeOutcome, TurnOutcome};
 use crate::domain::work::state::{Decision, WorkReason, WorkState, merge_problem, turn_problem};
 use crate::store::Run;
@@ -38,6 +39,8 @@ pub struct WorkSummary {
     pub task: String,
     /// Whether the merged branch holds it, or an earlier version of it.
     pub is_in_merged_branch: bool,
+    /// What the tests prove about its latest commit. Absent if no experiments were made on that.
+    pub evidence: Option<Box<TestEvidence>>,
     #[serde(skip)]
     pub(crate) steps: Vec<Step>,
     /// The message without an agent's own words, for a screen that shows its whole answer.
@@ -70,7 +73,12 @@ impl WorkSummary {
             self.reason,
             WorkReason::Completed | WorkReason::OnOwnBranch | WorkReason::FirstTurn
         );
-        (!is_evident || self.has_warnings).then_some(&self.message)
+        (!is_evident || self.has_warnings || self.is_marked()).then_some(&self.message)
+    }
+
+    /// Whether it is accepted, but its [evidence](TestEvidence::is_marked) puts it first in a review.
+    pub fn is_marked(&self) -> bool {
+        is_accepted(self.state) && self.evidence.as_ref().is_some_and(|it| it.is_marked())
     }
 
     /// Whether it has ended, and nobody waits for anything.
@@ -85,7 +93,7 @@ impl WorkSummary {
             WorkReason::Failed | WorkReason::CheckFailed => ("✗", Tone::Bad),
             WorkReason::Retried => ("↻", Tone::Faint),
             // A check mark means that the work was done.
-            _ if self.has_doubts => ("!", Tone::Warning),
+            _ if self.has_doubts || self.is_marked() => ("!", Tone::Warning),
             _ => mark_of(self.state),
         }
     }
@@ -137,6 +145,7 @@ pub(crate) struct Details<'a> {
     pub old_merged_branch: Option<&'a str>,
     pub host: &'a str,
     pub git_error: Option<&'a str>,
+    pub evidence: Option<&'a TestEvidence>,
 }
 
 impl<'a> Details<'a> {
@@ -153,6 +162,7 @@ impl<'a> Details<'a> {
             old_merged_branch: None,
             host: "",
             git_error: None,
+            evidence: None,
         }
     }
 
@@ -169,14 +179,14 @@ impl<'a> Details<'a> {
             && (facts.merge == MergeOutcome::Passed
                 || facts.merge == MergeOutcome::Stopped && grounds.diagnosis.is_some());
         let doubts = Some(grounds.attention.join("; ")).filter(|it| !it.is_empty());
-        let is_accepted =
-            matches!(decision.state, WorkState::Ready | WorkState::Taken | WorkState::Unknown);
+        let is_accepted = is_accepted(decision.state);
         let mut summary = WorkSummary {
             state: decision.state,
             reason: decision.reason,
             next: steps.iter().map(|step| step.command(&quoted(task))).collect(),
             task: task.into(),
             is_in_merged_branch: facts.is_in_merged_branch,
+            evidence: self.evidence.cloned().map(Box::new),
             steps,
             has_doubts: is_accepted && doubts.is_some(),
             is_rechecked,
@@ -203,6 +213,8 @@ impl<'a> Details<'a> {
             whole.extend(grounds.warnings().filter(|_| is_at_rest));
             summary.has_warnings = whole.len() > 1;
             brief.clone_from(&whole);
+            let mark = self.evidence.filter(|_| summary.is_marked() && !summary.has_doubts);
+            whole.extend(mark.and_then(TestEvidence::in_words));
         }
         summary.message = masked(&whole.join("; "));
         summary.brief = masked(&brief.join("; "));
@@ -320,6 +332,10 @@ impl<'a> Details<'a> {
 enum Quote {
     Whole,
     None,
+}
+
+fn is_accepted(state: WorkState) -> bool {
+    matches!(state, WorkState::Ready | WorkState::Taken | WorkState::Unknown)
 }
 
 fn ending(task: &Run) -> String {

@@ -1,20 +1,18 @@
 //! Runs one check: in its turn, with its isolation, and for a merge or a repeat in a fresh tree.
 
-use std::io;
 use std::time::{Duration, Instant};
 
 use super::fingerprint::fingerprint_in;
-use super::process::{Limits, StepResult};
+use super::process::Limits;
+use super::sandbox::Sandbox;
 use super::script::{ScriptCheck, ScriptTree, line_of};
 use super::setup::SETUP_TIMEOUT;
 use super::worktree::{Unready, setup_failure};
-use super::{Runner, failure_of, say, task_dir};
+use super::{Runner, failure_of, say};
 use crate::domain::check_progress::{Fingerprint, KEPT_BYTES};
 use crate::domain::grounds::{CommandEnd, Unmet};
-use crate::domain::isolation::Isolation;
-use crate::isolation::{Bubblewrap, Isolated};
-use crate::process::{End, SpawnError, SpawnFault, TaskCommand};
-use crate::worktree::{Needs, Role, Tree, WorktreeError, view_in_place};
+use crate::process::End;
+use crate::worktree::{BASE, Needs, Role, Tree, WorktreeError};
 
 /// How a check, or the setup before it, has failed.
 #[derive(Clone)]
@@ -40,6 +38,7 @@ impl Runner {
         if rules.sets_ci && command.variable("CI").is_none() {
             command.env.push(("CI".into(), "1".into()));
         }
+        command.env.extend(self.base.iter().map(|commit| (BASE.into(), commit.into())));
         let _turn = rules.turns.map(|count| self.take_turn(count, tree)).transpose()?;
         let until = Instant::now() + Duration::from_secs_f64(timeout);
         let limits = Limits {
@@ -47,59 +46,18 @@ impl Runner {
             kept_tails: if tree.is_some() { KEPT_BYTES } else { 0 },
             ..self.limits(Some(until), 0)
         };
-        let mut result = self.run_isolated(command, &limits, rules.isolation(), tree);
+        let sandbox = Sandbox { level: rules.isolation(), exposed: &check.of.place.exposed, tree };
+        let mut result = self.run_isolated(command, &limits, sandbox);
         self.findings.check_bytes = result.as_ref().map_or([0; 2], |result| result.bytes);
         let tails = result.as_mut().map_or(Vec::new(), |result| std::mem::take(&mut result.tails));
         let failure = failure_of(result)?;
         self.fingerprint =
             failure.clone().zip(tree).map(|(end, tree)| fingerprint_in(tree, end, &tails));
+        self.check_output = tails;
         tree.iter()
             .filter(|_| failure.is_none())
             .for_each(|tree| self.forget_red_bases(tree, check));
         Ok(failure.map(|end| Unmet::Check { name: check.of.check.name(), timeout, end }))
-    }
-
-    pub(super) fn run_isolated(
-        &mut self,
-        command: TaskCommand,
-        limits: &Limits,
-        level: Isolation,
-        tree: Option<&Tree>,
-    ) -> Result<StepResult, SpawnError> {
-        let command = self.allowed(command)?;
-        if level == Isolation::Off {
-            return self.process.run(&command, limits);
-        }
-        let failed = |why| {
-            SpawnError::new(SpawnFault::Setup { step: "isolating it" }, Some(io::Error::other(why)))
-        };
-        let isolated = self.isolate(&command, level, tree).map_err(failed)?;
-        let (argv, env) = (isolated.argv.clone(), isolated.variables.clone().into_iter().collect());
-        self.process.run(&TaskCommand { argv, env, executable: None, ..command }, limits)
-    }
-
-    pub(super) fn bubblewrap(&mut self, level: Isolation) -> Result<Bubblewrap, String> {
-        let found =
-            self.bubblewrap.clone().map_or_else(|| self.script.isolator.probe(level), Ok)?;
-        Ok(self.bubblewrap.insert(found).clone())
-    }
-
-    fn isolate(
-        &mut self,
-        command: &TaskCommand,
-        level: Isolation,
-        tree: Option<&Tree>,
-    ) -> Result<Isolated, WorktreeError> {
-        let mut view = match tree {
-            Some(tree) => tree.view(self.project.as_ref())?,
-            None => view_in_place(&std::env::current_dir()?),
-        };
-        view.readable.extend(task_dir().map(|directory| directory.path().into()));
-        view.explicit.clone_from(&self.script.explicit);
-        let program = command.executable.clone().map_or(command.program().into(), Into::into);
-        let argv = [program].into_iter().chain(command.argv.iter().skip(1).cloned());
-        let bubblewrap = self.bubblewrap(level).map_err(WorktreeError::Failed)?;
-        Ok(bubblewrap.wrap(level, &view, argv, command.env.iter().cloned().collect())?)
     }
 
     /// Replaces `tree` by a prepared one of `commit`, and runs a check there. The output of an earlier run could make it pass.
@@ -145,6 +103,7 @@ impl Runner {
         let needs = Needs {
             commands: check.setup.iter().chain([&check.command]).map(line_of).collect(),
             isolation: check.of.place.rules.isolation(),
+            exposed: check.of.place.exposed.clone(),
             is_sandboxed: false,
             prefers_data: false,
             ..needs.clone()

@@ -26,9 +26,9 @@ use crate::process::file_users::server_in;
 use crate::worktree::{Needs, Tree, WorktreeError};
 
 /// The result of a base also depends on databases and installed packages, which change.
-const MEMORY: Duration = Duration::from_secs(3600);
+pub(super) const MEMORY: Duration = Duration::from_secs(3600);
 /// The user is likely to end an outage soon.
-const RED_MEMORY: Duration = Duration::from_secs(300);
+pub(super) const RED_MEMORY: Duration = Duration::from_secs(300);
 const BASE: &str = "base-";
 
 /// What a check does on a commit without the work.
@@ -73,14 +73,19 @@ impl ScriptCheck {
         check
     }
 
-    fn without_ci(&self) -> ScriptCheck {
+    pub(super) fn without_ci(&self) -> ScriptCheck {
         self.with(|rules| rules.sets_ci = false)
     }
 }
 
 impl Runner {
     /// The file with the result of a check on a base. It is another one once a server of the checkout starts or stops.
-    fn base_file(&self, tree: &Tree, check: &ScriptCheck, commit: &str) -> Option<PathBuf> {
+    pub(super) fn base_file(
+        &self,
+        tree: &Tree,
+        check: &ScriptCheck,
+        commit: &str,
+    ) -> Option<PathBuf> {
         let place = Place { rules: Rules::default(), ..check.of.place.clone() };
         let is_given =
             |name: &_| name == "CI" || self.script.explicit.iter().any(|given| name == &**given);
@@ -214,10 +219,7 @@ impl Experiment<'_> {
         {
             // Without the note, the next task runs the check again.
             let _ = file.set_len(0).and_then(|()| file.write_all(&serde_json::to_vec(&state)?));
-            // No runner can still be working on these.
-            let old = results_in(&path.with_file_name(""), BASE.into())
-                .filter(|it| !is_recent(it, 24 * MEMORY));
-            old.for_each(|file| drop(fs::remove_file(file)));
+            remove_old_results(&path);
         }
         Ok(state)
     }
@@ -261,7 +263,13 @@ impl Experiment<'_> {
     }
 }
 
-fn is_recent(file: &Path, limit: Duration) -> bool {
+/// Removes the results beside this one that no runner can still be working on.
+pub(super) fn remove_old_results(file: &Path) {
+    let results = results_in(&file.with_file_name(""), BASE.into());
+    results.filter(|it| !is_recent(it, 24 * MEMORY)).for_each(|old| drop(fs::remove_file(old)));
+}
+
+pub(super) fn is_recent(file: &Path, limit: Duration) -> bool {
     let modified = file.metadata().and_then(|found| found.modified());
     modified.is_ok_and(|at| at.elapsed().is_ok_and(|age| age < limit))
 }

@@ -34,6 +34,11 @@ impl Runner {
         }
         let setup_failure =
             line.as_ref().map(|_| self.repeat_setup(tree, wanted, until)).transpose()?.flatten();
+        if line.is_some() {
+            let base = tree.base_of_work();
+            self.base =
+                base.inspect_err(|error| say(&format!("cannot find its base: {error}"))).ok();
+        }
         let inspection = self.inspect(tree, wanted, line.as_deref());
         let reviewed = tree.record.warnings.len();
         if let Some(why) = &setup_failure {
@@ -83,9 +88,9 @@ impl Runner {
         }
         if let Some(failure) = &unmet {
             // An agent that asks or is blocked gets no retry, but its user must learn of a red base.
-            let files = files.filter(|_| wanted.is_agent);
+            let files = files.as_ref().filter(|_| wanted.is_agent);
             diagnosis = files
-                .map(|files| self.diagnose(tree, wanted, failure, &files))
+                .map(|files| self.diagnose(tree, wanted, failure, files))
                 .transpose()?
                 .flatten();
         }
@@ -94,13 +99,16 @@ impl Runner {
                 say(&pass.in_words());
                 unmet = None;
             }
-            None if unmet.is_none() => return Ok(()),
+            None if unmet.is_none() => return self.prove(tree, wanted, outcome, files.as_deref()),
             // A later merge finds its own doubts, but does not review the work again.
             None => tree.record.warnings.truncate(reviewed),
         }
         tree.record.diagnosis = diagnosis;
         tree.save().map_err(|_| FAILED)?;
-        unmet.map_or(Ok(()), |unmet| self.fail_check(unmet))
+        match unmet {
+            Some(unmet) => self.fail_check(unmet),
+            None => self.prove(tree, wanted, outcome, files.as_deref()),
+        }
     }
 
     /// Reviews the work, and prepares the tree for its check.

@@ -28,6 +28,7 @@ impl Runner {
         candidate: &Candidate,
     ) -> Result<(), End> {
         say(&candidate.request.in_words());
+        self.base = Some(candidate.start.clone());
         let mut merge = Merge { runner: self, tree, wanted };
         let verdict = candidate.verdict.clone().map_or_else(|| merge.decide(candidate), Ok);
         let verdict = verdict.map_err(|unready| unready.end(tree))?;

@@ -15,6 +15,8 @@ mod interruption;
 mod judging;
 mod merge;
 pub(crate) mod process;
+mod proof;
+mod sandbox;
 pub(crate) mod script;
 mod setup;
 mod turns;
@@ -51,6 +53,8 @@ use rustix::process::Signal;
 const STORE_PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(2));
 /// The pause after the machine lacked the resources to start a step.
 const RESOURCES_PAUSE: Duration = Duration::from_secs(1);
+/// Begins the lines that the runner adds to the output of a task.
+const PREFIX: &str = "leasehold: ";
 /// The end of a runner that was stopped between two steps.
 const STOPPED: End = End::Signalled { signal: Signal::TERM.as_raw(), core_dumped: false };
 /// The end of a runner that cannot continue.
@@ -98,6 +102,9 @@ pub(crate) fn run() -> ! {
         bubblewrap: None,
         findings: Findings::default(),
         fingerprint: None,
+        check_output: Vec::new(),
+        base: None,
+        begun_proofs: 0,
         is_silence_reported: false,
     };
     let until = runner.script.timeout.map(|timeout| runner.process.start_timeout(timeout));
@@ -113,7 +120,7 @@ pub(crate) fn run() -> ! {
             Some((tree, wanted)) => runner.check_in_tree(tree, wanted, &outcome, until),
             None => runner.check(&outcome, None),
         };
-        result.inspect_err(|_| runner.note_unchecked_work(outcome))
+        result.inspect_err(|_| runner.note_unchecked_work(&outcome))
     });
     let end = result.err().unwrap_or(End::Exited(0));
     let warning = runner.process.output_file.take().and_then(|file| file.problem);
@@ -137,7 +144,7 @@ fn pass_on(findings: &Findings) {
 /// Writes to the task's standard error. The last lines are stored if the task fails.
 fn say(words: &str) {
     // Fails if nobody reads the output.
-    let _ = writeln!(io::stderr(), "leasehold: {words}");
+    let _ = writeln!(io::stderr(), "{PREFIX}{words}");
 }
 
 /// How a check or a setup command has failed, if it has. An error is the end of a runner that was stopped.
@@ -178,6 +185,12 @@ struct Runner {
     findings: Findings,
     /// How the latest check in a worktree has failed.
     fingerprint: Option<Fingerprint>,
+    /// The ends of the outputs of that check.
+    check_output: Vec<Vec<u8>>,
+    /// The commit that the work is compared with.
+    base: Option<String>,
+    /// How many attempts have begun the experiments on this work.
+    begun_proofs: u32,
     /// Whether the standard error already says that the store does not answer.
     is_silence_reported: bool,
 }

@@ -92,6 +92,8 @@ pub(crate) struct ScriptTree {
     /// Whether the check was given for this task, and so may state its goal.
     #[serde(default)]
     pub has_own_check: bool,
+    /// Whether experiments follow a check that has passed.
+    pub proves: bool,
     pub needs: Needs,
     #[serde(default)]
     pub checks: Vec<ScriptCheck>,
@@ -183,6 +185,7 @@ pub(crate) fn runner_command(
         is_editing: settings.access() >= Some(Access::Edit),
         is_recheck: start.briefing.follows_failed_check,
         has_own_check: !settings.has_project_check(),
+        proves: settings.proves(),
         needs: Needs::of(settings, launch.run_permitted),
         checks,
     });

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::process::Limits;
+use super::sandbox::Sandbox;
 use super::script::ScriptTree;
 use super::worktree::{Unready, setup_failure};
 use super::{Runner, failure_of, say};
@@ -72,7 +73,8 @@ impl Runner {
         let command = self.command(role, 0, setup, None);
         // The standard output belongs to the task. Programs parse it.
         let limits = Limits { is_stdout_diverted: true, ..self.limits(until, 0) };
-        let result = self.run_isolated(command, &limits, level, Some(tree));
+        let sandbox = Sandbox { level, exposed: &wanted.needs.exposed, tree: Some(tree) };
+        let result = self.run_isolated(command, &limits, sandbox);
         let failure = failure_of(result).map_err(Unready::Stopped)?;
         // Only the agent can correct what its earlier turn has written into a manifest.
         let is_mendable = wanted.is_editing

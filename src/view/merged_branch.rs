@@ -1,5 +1,6 @@
 //! A merged branch in words: how much of it was reviewed, and the description of its pull request.
 
+use leasehold::client::PlantedTest;
 use leasehold::domain::words::plural;
 use leasehold::internal::{MergedResult, MergedReview, Reviewed};
 
@@ -14,6 +15,15 @@ pub(crate) fn reviewed_in_words(reviewed: Reviewed) -> &'static str {
         Reviewed::Outdated => "changed since your review",
         _ => "not reviewed",
     }
+}
+
+pub(crate) fn evidence_in_words(result: &MergedResult) -> Option<String> {
+    result.evidence.as_ref()?.in_words()
+}
+
+/// Whether a reviewer must not miss its evidence.
+pub(crate) fn is_marked(result: &MergedResult) -> bool {
+    result.evidence.as_ref().is_some_and(|it| it.is_marked())
 }
 
 /// Each result once, with the subject of its first commit.
@@ -34,17 +44,23 @@ pub(crate) fn progress(review: &MergedReview) -> String {
     format!("{done} of {} reviewed", plural(results.len(), "result"))
 }
 
-/// Markdown with a line for each result and each commit by hand. The line keeps the title of the work, since that may name an issue.
+/// Markdown with an item for each result and each commit by hand. It keeps the title of the work, since that may name an issue.
 pub(crate) fn description(review: &MergedReview) -> String {
     let (repository, home) = (&review.branch.repository, std::env::var("HOME").unwrap_or_default());
     let text = |text: &str| escaped(&without_paths(&harmless(text), repository, &home));
-    let line = |(subject, result): (&str, &MergedResult)| match &result.title {
-        Some(title) if title != subject => format!("- {} ({})\n", text(subject), text(title)),
-        _ => format!("- {}\n", text(subject)),
+    let line = |(subject, result): (&str, &MergedResult)| {
+        let title = result.title.as_ref().filter(|title| *title != subject);
+        let title = title.map(|title| format!(" ({})", text(title))).unwrap_or_default();
+        let evidence = match evidence_in_words(result) {
+            Some(words) if is_marked(result) => format!("  - **{}**\n", text(&words)),
+            Some(words) => format!("  - {}\n", text(&words)),
+            None => String::new(),
+        };
+        format!("- {}{title}\n{evidence}", text(subject))
     };
-    let check = review
-        .branch
-        .is_sound()
+    let mut evidence = review.commits.iter().filter_map(|it| it.result.as_ref()?.evidence.as_ref());
+    let can_fail = evidence.all(|it| it.planted_test != PlantedTest::Passes);
+    let check = (review.branch.is_sound() && can_fail)
         .then_some("\nThe checks passed with all of these changes together.\n");
     let by_hand = review
         .commits

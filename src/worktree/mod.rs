@@ -3,7 +3,7 @@
 //! 1. The submit finds the repository and the base commit (`origin.rs`).
 //! 2. The worker claims a branch and registers an empty tree (`open.rs`).
 //! 3. The task's runner checks the files out (`populate.rs`), adds the dependencies (`project/`) and runs the setup command.
-//!    After the task it notes what needs attention (`inspect.rs`).
+//!    After the task it notes what needs attention (`inspect.rs`), and what the tests prove (`proof/`).
 //! 4. After each attempt the worker commits what is left (`commit.rs`).
 //! 5. At the task's final status it removes the tree, unless that would lose work (`remove.rs`).
 //!
@@ -27,6 +27,7 @@ mod origin;
 mod populate;
 pub mod preview;
 mod project;
+mod proof;
 mod range;
 mod relocate;
 mod remove;
@@ -43,6 +44,7 @@ mod untracked;
 
 use std::io;
 
+pub(crate) use crate::domain::words::listed;
 pub(crate) use branch::locate_branches;
 pub use branch::{CASE_MARK, clash_by_case, displaced_branch};
 pub(crate) use checkouts::checkouts_of;
@@ -62,6 +64,8 @@ pub use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin, project_files};
 pub use project::{INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
+pub use proof::faults::Fault;
+pub(crate) use proof::{Experiments, PLANTED_MESSAGE};
 pub use range::{DiffFile, PatchOptions};
 pub(crate) use relocate::has_old_paths;
 pub(crate) use review::belongs_to_tests;
@@ -73,6 +77,9 @@ pub(crate) use travel::{
 };
 pub(crate) use tree::{Record, Tree, Trees};
 pub use twin::checks_directory;
+
+/// A check has the commit that its work is compared with in this variable.
+pub(crate) const BASE: &str = "LEASEHOLD_BASE";
 
 /// Why a step failed, for the user.
 #[derive(Debug, thiserror::Error)]
@@ -94,14 +101,3 @@ pub(crate) enum WorktreeError {
 }
 
 type Result<T, E = WorktreeError> = std::result::Result<T, E>;
-
-/// Such as `a, b, c and 2 more`. Nothing without items.
-pub(crate) fn listed(items: impl IntoIterator<Item: ToString>) -> Option<String> {
-    const MAX_NAMED: usize = 3;
-    let mut names = items.into_iter().map(|item| item.to_string());
-    let named = names.by_ref().take(MAX_NAMED).collect::<Vec<_>>().join(", ");
-    (!named.is_empty()).then(|| match names.count() {
-        0 => named,
-        more => format!("{named} and {more} more"),
-    })
-}

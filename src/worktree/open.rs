@@ -104,6 +104,7 @@ impl Trees {
         (record.problem, record.kept, record.base_branch) = (None, None, request.base_branch);
         (record.candidate, record.merging, record.diagnosis) = (candidate, None, None);
         record.warnings.clear();
+        record.evidence = None;
         record.is_unchanged_reply = false;
         let seen = record.head.clone();
         if let Some(Session { work, base_branch, is_discarded: false, is_repair, .. }) = &session

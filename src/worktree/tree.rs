@@ -18,6 +18,7 @@ use crate::domain::diagnosis::Diagnosis;
 use crate::domain::fnv::fnv;
 use crate::domain::merge::{Candidate, Work};
 use crate::domain::remote::Source;
+use crate::domain::work::evidence::TestEvidence;
 use crate::domain::worktree::{BranchPlace, DiffStat, News, TreeState, Worktree};
 use crate::process::disk::{self, DirectoryLock, found};
 
@@ -145,6 +146,8 @@ pub(crate) struct Record {
     pub manifests: Option<String>,
     /// What more runs of a check have shown in this attempt.
     pub diagnosis: Option<Diagnosis>,
+    /// What the tests of this attempt's files prove.
+    pub evidence: Option<TestEvidence>,
     /// The tree object of an agent's files, until their check has ended by itself.
     pub(super) in_check: Option<String>,
     /// The id of the last agent's task, and the tree object of the files that it began with.

@@ -1,8 +1,8 @@
 //! The tree in which `init` tries a check.
 
+mod breaking;
+
 use std::ffi::OsString;
-use std::fs;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -10,32 +10,16 @@ use super::disposable::is_disposable;
 use super::git::fields;
 use super::origin::find_origin;
 use super::project::{Needs, Project, Proposal, Role, own_variables};
-use super::review::is_test;
+use super::proof::faults::Fault;
 use super::stage::Snapshot;
 use super::tree::{Tree, Trees};
-use super::{Request, Result, Start, WorktreeError, listed};
+use super::{BASE, Request, Result, Start, WorktreeError, listed};
 use crate::agents::{Surroundings, may_share_proc};
 use crate::domain::contract::command_line;
-use crate::domain::isolation::Isolation;
+use crate::domain::isolation::{Exposed, Isolation};
 use crate::domain::run::Attempt;
-use crate::isolation::{Bubblewrap, Isolated, Isolator};
-
-/// A line that no language accepts.
-const BROKEN: &str = ")]} broken on purpose\n";
-#[rustfmt::skip]
-pub(crate) const SOURCES: &[&str] = &[
-    "py", "js", "mjs", "cjs", "jsx", "ts", "tsx", "rs", "go", "c", "cc", "cpp", "java", "kt", "cs", "rb", "php", "swift", "ex", "zig", "sh",
-];
-/// A check that fails only without these has not looked at the code.
-const OF_TOOLS: [&str; 7] = [
-    "setup.py",
-    "conftest.py",
-    "manage.py",
-    "noxfile.py",
-    "build.rs",
-    "gulpfile.js",
-    "Gruntfile.js",
-];
+use crate::isolation::{Bubblewrap, Isolated, Isolator, Tries};
+use breaking::Broken;
 
 /// A prepared tree in which a check can be tried. It is deleted with its branch when it is dropped.
 pub struct Trial {
@@ -55,7 +39,8 @@ impl Trial {
         setup: &str,
         check: &str,
     ) -> Result<Trial, String> {
-        let mut trial = Trial::open(state_dir, directory, [setup, check], Isolation::Off)?;
+        let mut trial =
+            Trial::open(state_dir, directory, [setup, check], Isolation::Off, Exposed::default())?;
         trial.provide(Some(setup))?;
         Ok(trial)
     }
@@ -65,6 +50,7 @@ impl Trial {
         directory: &Path,
         commands: [&str; 2],
         isolation: Isolation,
+        exposed: Exposed,
     ) -> Result<Trial, String> {
         let origin = find_origin(directory, None, None).map_err(|error| error.to_string())?;
         let request = Request {
@@ -103,6 +89,7 @@ impl Trial {
                 is_trusted: true,
                 is_sandboxed: true,
                 isolation,
+                exposed,
                 commands: commands.map(Into::into).into(),
                 ..Needs::default()
             };
@@ -143,6 +130,8 @@ impl Trial {
         let mut command = Command::new(argv.first().map_or("", String::as_str));
         command.args(argv.iter().skip(1)).current_dir(&self.directory);
         command.env_clear().envs(variables).env("PWD", &self.directory);
+        let base = self.tree.iter().filter(|_| role == Role::Check);
+        command.envs(base.map(|tree| (BASE, &tree.record.base)));
         command
     }
 }
@@ -176,9 +165,24 @@ pub struct IsolatedTrial {
     /// The command that was returned last.
     isolated: Option<Isolated>,
     bubblewrap: Option<Bubblewrap>,
-    /// That of the next check. It may change between the two levels that are on.
+    /// That of the next check. It may change between the levels that are on.
     pub level: Isolation,
+    exposed: Exposed,
+    tries: Tries,
+    broken: Broken,
     trial: Trial,
+}
+
+/// Whether a command has got past the start of its sandbox.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SandboxStart {
+    /// It has, or it had no sandbox.
+    Started,
+    /// The cause may be gone by now.
+    TryAgain,
+    /// The sandbox keeps failing.
+    Failed,
 }
 
 impl IsolatedTrial {
@@ -191,12 +195,21 @@ impl IsolatedTrial {
         directory: &Path,
         commands: [&str; 2],
         level: Isolation,
+        exposed: Exposed,
     ) -> Result<IsolatedTrial, String> {
-        let mut trial = Trial::open(state_dir, directory, commands, level)?;
+        let mut trial = Trial::open(state_dir, directory, commands, level, exposed.clone())?;
         trial.provide(Some(commands[0]))?;
         let bubblewrap =
             (level != Isolation::Off).then(|| isolator(vec![state_dir.into()]).probe(level));
-        Ok(IsolatedTrial { isolated: None, bubblewrap: bubblewrap.transpose()?, level, trial })
+        Ok(IsolatedTrial {
+            isolated: None,
+            bubblewrap: bubblewrap.transpose()?,
+            level,
+            exposed,
+            tries: Tries::default(),
+            broken: Broken::default(),
+            trial,
+        })
     }
 
     /// As [`Trial::setup`].
@@ -235,12 +248,26 @@ impl IsolatedTrial {
         let argv = [plain.get_program()].into_iter().chain(plain.get_args()).map(OsString::from);
         let variables =
             plain.get_envs().filter_map(|(name, value)| Some((name.into(), value?.into())));
-        let isolated =
-            bubblewrap.wrap(level, &tree.view(Some(project))?, argv, variables.collect())?;
+        let mut view = tree.view(Some(project))?;
+        view.expose(&self.exposed, &own_variables());
+        let isolated = bubblewrap.wrap(level, &view, argv, variables.collect(), &self.tries)?;
         let Isolated { argv, variables, .. } = self.isolated.insert(isolated);
         let mut command = Command::new(&argv[0]);
         command.args(&argv[1..]).env_clear().envs(&*variables).current_dir(directory);
         Ok(command)
+    }
+
+    /// Whether the sandbox of the last command has started. Call it when that has ended.
+    ///
+    /// # Errors
+    /// That cannot be found out.
+    pub fn start_of_sandbox(&mut self) -> Result<SandboxStart, String> {
+        let has_started = self.isolated.as_ref().map_or(Ok(true), Isolated::has_started);
+        if has_started.map_err(|error| error.to_string())? {
+            self.tries = Tries::default();
+            return Ok(SandboxStart::Started);
+        }
+        Ok(if self.tries.repeat() { SandboxStart::TryAgain } else { SandboxStart::Failed })
     }
 
     /// Names the files that the commands have left, and that each result would commit.
@@ -259,44 +286,13 @@ impl IsolatedTrial {
         listed(fields(&added).map(Path::new).filter(is_kept).map(Path::display))
     }
 
-    /// Makes the code that a proposal tests invalid. Returns one of its files, if it has any.
+    /// Replaces the last fault by this one, in the code that a proposal tests. Returns one of its files, if any can take the fault.
     ///
     /// # Errors
-    /// A file cannot be written.
-    pub fn break_code(&self, of: &Proposal) -> Result<Option<PathBuf>, String> {
+    /// A file cannot be read or written.
+    pub fn break_code(&mut self, of: &Proposal, fault: Fault) -> Result<Option<PathBuf>, String> {
         let Some(tree) = &self.trial.tree else { return Ok(None) };
-        let listed = tree
-            .git()
-            .and_then(|git| git.run(["ls-files", "-z"]))
-            .map_err(|error| error.to_string())?;
-        let (directory, extensions) = (
-            self.trial.directory.join(&of.directory),
-            if of.sources.is_empty() { SOURCES } else { of.sources },
-        );
-        let is_code = |file: &&Path| {
-            let (path, name) =
-                (tree.path.join(file), file.file_name().unwrap_or_default().to_string_lossy());
-            let is_of_tool = name.starts_with('.')
-                || name.contains(".config.")
-                || OF_TOOLS.contains(&&*name)
-                || of.check.contains(&*name);
-            // An executable shell script is a tool too.
-            let is_source = |found: fs::Metadata| {
-                found.is_file() && !(name.ends_with(".sh") && found.mode() & 0o100 != 0)
-            };
-            file.extension().is_some_and(|end| extensions.iter().any(|known| end == *known))
-                && path.starts_with(&directory)
-                && path.symlink_metadata().is_ok_and(is_source)
-                && !is_of_tool
-                && !is_test(&file.to_string_lossy())
-        };
-        // All of them, since a single one may have no test.
-        let files: Vec<&Path> = fields(&listed).map(Path::new).filter(is_code).collect();
-        for path in files.iter().map(|file| tree.path.join(file)) {
-            let broken = fs::read(&path)
-                .and_then(|code| fs::write(&path, [BROKEN.as_bytes(), &code].concat()));
-            broken.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
-        }
-        Ok(files.first().map(Into::into))
+        let directory = self.trial.directory.join(&of.directory);
+        self.broken.plant(tree, &directory, of, fault).map_err(|error| error.to_string())
     }
 }

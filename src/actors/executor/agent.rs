@@ -92,18 +92,34 @@ pub(super) async fn brief(
     Ok(briefing)
 }
 
-/// The finished work of the previous attempt, if a shutdown has ended that. After any other end, the agent may have something to mend.
+/// The briefing of a task that is no coding agent. Its experiments may have been interrupted too.
+pub(super) async fn brief_command(
+    services: &Services,
+    task: &ClaimedTask,
+    settings: &TaskSettings,
+) -> Briefing {
+    let mut briefing = Briefing::default();
+    if task.lease_attempts > 1 && settings.proves() {
+        let history = services.read(|| task_history(task.id.clone())).await;
+        briefing.unchecked = unchecked(services, task, &history).await;
+    }
+    briefing
+}
+
+/// The finished work of the previous attempt, if a shutdown has ended that, or its check had passed. Otherwise the agent may have
+/// something to mend.
 async fn unchecked(
     services: &Services,
     task: &ClaimedTask,
     history: &[HistoryEntry],
 ) -> Option<Unchecked> {
     let previous = history.iter().rfind(|entry| ends_attempt(entry))?;
-    let slot =
-        services.slots.first().filter(|_| previous.reason_code == ReasonCode::SHUTDOWN.as_str())?;
-    let directory = TaskDir::of(slot.path(), &task.id)?;
+    let directory = TaskDir::of(services.slots.first()?.path(), &task.id)?;
     let work = off_thread(move || directory.unchecked()).await.ok()??;
-    (work.request == task.request() && work.attempt + 1 == task.lease_attempts).then_some(work)
+    let is_finished =
+        work.begun_proofs > 0 || previous.reason_code == ReasonCode::SHUTDOWN.as_str();
+    let is_latest = work.request == task.request() && work.attempt + 1 == task.lease_attempts;
+    (is_finished && is_latest).then_some(work)
 }
 
 fn ends_attempt(entry: &HistoryEntry) -> bool {

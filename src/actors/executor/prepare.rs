@@ -6,13 +6,12 @@ use std::time::Duration;
 
 use tracing::info;
 
-use super::agent::brief;
+use super::agent::{brief, brief_command};
 use super::outcome::parts_of;
 use super::studio::{begin_invocation, link_invocation};
 use super::{bounds, host, worktrees};
 use crate::actors::services::patience::until_answered;
 use crate::actors::state::State;
-use crate::agents::Briefing;
 use crate::domain::health::family_of;
 use crate::domain::limit;
 use crate::domain::obstacles::Traits;
@@ -98,7 +97,7 @@ pub(super) async fn set_up(
             let why = format!("the kind {} has no format on this worker", task.action_kind);
             return Err(LaunchFailure::Final(why));
         }
-        false => Briefing::default(),
+        false => Box::pin(brief_command(services, &task, &settings)).await,
     };
     briefing.news = worktree.as_ref().and_then(|tree| tree.news.clone());
     let invocation = match &settings.studio {

@@ -343,6 +343,9 @@ impl Found {
             }
             ending.add_attention(unsent.into_iter().chain(warnings.iter().cloned()).collect());
             let mut grounds = Grounds { diagnosis: diagnosis.clone(), ..ending.reason.grounds() };
+            if committed.failure.is_none() {
+                grounds.tests = committed.tree.committed_evidence().map(Box::new);
+            }
             if grounds.unmet.is_some() {
                 // They matter if a merge passes the check later.
                 grounds.attention.extend(warnings.iter().map(|it| storable(it)));

@@ -24,7 +24,7 @@ use crate::cli::args::allow::AllowOption;
 use crate::cli::args::contract::check_command;
 use crate::cli::args::each::BatchOptions;
 use crate::cli::args::each::plan::Plan;
-use crate::cli::args::isolation::IsolationOptions;
+use crate::cli::args::isolation::{IsolationOptions, add_words};
 use crate::cli::args::prompt::PromptArgument;
 use crate::cli::args::quota::UseReserve;
 use crate::cli::args::settings::{
@@ -312,6 +312,9 @@ pub(super) fn add_defaults(
     spec.network =
         spec.network.take().or(file.network.filter(|_| spec.access == Some(Access::Edit)));
     spec.isolate = spec.isolate.or(file.isolate);
+    add_words(&mut spec.check_paths, file.check_paths.iter().flat_map(Words::to_vec));
+    add_words(&mut spec.check_env, file.check_env.iter().flat_map(Words::to_vec));
+    spec.prove = spec.prove.or(file.prove.filter(|_| !is_in_place));
     spec.parallel_checks = spec.parallel_checks.or(file.parallel_checks);
     Ok(())
 }

@@ -2,12 +2,14 @@
 
 mod on_box;
 mod plan;
+mod proof;
 mod trial;
 
 use std::io::{IsTerminal, stderr, stdin};
 use std::path::Path;
 
 use clap::builder::NonEmptyStringValueParser;
+use leasehold::internal::Exposed;
 use leasehold::preview::checkout_of;
 use leasehold::types::Isolation;
 use serde_json::Value;
@@ -36,9 +38,9 @@ Examples:
 
 /// Set up this project for coding agents
 ///
-/// It detects the test command, and tries it in a fresh worktree: it must pass, and fail on broken code. Then it writes
-/// .leasehold.toml, with the strictest isolation that has worked. Editing agents take their defaults from that file. An existing
-/// file is never overwritten: it is shown for your approval, since its commands run outside the agent's sandbox.
+/// It detects the test command, and tries it in a fresh worktree: it must pass, and fail on a fault that shows only at run time.
+/// Then it writes .leasehold.toml, with the strictest isolation that has worked. Editing agents take their defaults from that file.
+/// An existing file is never overwritten: it is shown for your approval, since its commands run outside the agent's sandbox.
 ///
 /// With --remote HOST it does that on the host, starts a worker there, and sends all later commands in this repository there.
 /// With --local they stay on this machine again.
@@ -129,7 +131,12 @@ impl Init {
         let (plan, level) = match self.no_try {
             true => (plans.swap_remove(0), self.isolation.isolate),
             false => {
-                let mut trials = Trials::new(&state_dir, &directory, self.isolation.isolate)?;
+                let mut trials = Trials::new(
+                    &state_dir,
+                    &directory,
+                    self.isolation.isolate,
+                    Exposed::default(),
+                )?;
                 let (plan, level) = trials.choose(plans).await?;
                 on_box::set_up(&plan, &directory)?;
                 (plan, level)
@@ -163,7 +170,11 @@ impl Init {
              # Must pass after the agent has ended.\ncheck = {}\n\n\
              # Runs in each new worktree, and again before the check if a manifest has changed.\n\
              # It has $LEASEHOLD_INSTALLED if the packages of your checkout are enough.\n{setup}\n\n\
-             # Keeps the check from your files and credentials. With true it has no network, and with \"files\" it has.\n{isolate}\n\n\
+             # Runs the check in a sandbox. \"strict\" shows it only the system, its worktree and your toolchains.\n\
+             # true hides only the usual credentials, and \"files\" also leaves it the network.\n{isolate}\n\
+             # check_paths = [\"~/datasets\"]\n# check_env = [\"DATABASE_URL\"]\n\n\
+             # Run a passed check up to three more times, to find out what the tests prove. On by default if it has no network.\n\
+             # prove = true\n\n\
              # What the agent's commands may reach: false, true, or hosts such as [\"pypi.org\"].\nnetwork = {network}\n\n\
              # Merge each result that passes into the branch leasehold-merged/BASE.\n# merge = true\n\n\
              # Each merged result is one ordinary commit.\nsquash = true\n",
@@ -185,6 +196,7 @@ impl Init {
         let lines: String =
             lines.map(|line| format!("  {}\n", harmless(line.trim_end()))).collect();
         out::print(&format!("{path}:\n{lines}"))?;
+        warn_of_missing(&existing.exposed()?.paths);
         if existing.is_approved(state_dir) {
             return out::print("already approved\n");
         }
@@ -202,6 +214,13 @@ impl Init {
         }
         existing.approve(state_dir)?;
         out::print("approved\n")
+    }
+}
+
+fn warn_of_missing(check_paths: &[String]) {
+    let home = std::env::home_dir().unwrap_or_default();
+    for path in check_paths.iter().filter(|it| !home.join(it.trim_start_matches("~/")).exists()) {
+        failure::warn(&format!("check_paths has {}, which does not exist here", harmless(path)));
     }
 }
 
@@ -223,5 +242,8 @@ async fn try_existing(file: &ProjectFile, state_dir: &Path) -> Result<(), Failur
     let Some(plan) = Plan::of_file(directory, state_dir)? else { return Ok(()) };
     let level = file.spec(&ShellOption::default())?.isolate.unwrap_or(Isolation::Off);
     on_box::set_up(&plan, directory)?;
-    Trials::new(state_dir, directory, Some(level))?.choose(vec![plan]).await.map(drop)
+    Trials::new(state_dir, directory, Some(level), file.exposed()?)?
+        .choose(vec![plan])
+        .await
+        .map(drop)
 }

@@ -10,6 +10,7 @@ use super::agent::rules;
 use super::wait;
 use crate::cli::args::allow::AllowOption;
 use crate::cli::args::contract::check_command;
+use crate::cli::args::isolation::ExposeOptions;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::settings::{variables, warn_if_shared};
 use crate::cli::args::shell::ShellOption;
@@ -53,6 +54,8 @@ pub(crate) struct Merge {
     /// The result goes to leasehold-merged/BRANCH, without the commits of its old base. Later replies use the new base too.
     #[arg(long, value_name = "BRANCH")]
     into: Option<String>,
+    #[command(flatten)]
+    exposed: ExposeOptions,
     #[command(flatten)]
     shell: ShellOption,
     #[command(flatten)]
@@ -103,6 +106,10 @@ impl Merge {
         let setup = self.setup.clone().map(|line| self.shell.command_line(&[line]));
         options.setup = setup.transpose()?.map(Words::Many);
         options.into.clone_from(&self.into);
+        let exposed = self.exposed.read();
+        exposed.check().map_err(|why| Failure::WrongWord(why.to_string()))?;
+        options.check_paths = exposed.paths;
+        options.check_env = exposed.variables;
         let tracker = Tracker::of_change("queuing", "queued for merging");
         let report = tracker.on(&queue).merge(&Selection::of(&self.tasks), &options).await;
         drop(tracker);

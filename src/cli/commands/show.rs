@@ -17,6 +17,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::{COMMAND, WORKFLOW};
 use leasehold::internal::abridged;
+use leasehold::internal::proves;
 use leasehold::store::{EndedAttempt, HistoryEntry, Notification, Run};
 use leasehold::types::AgentOutcome;
 use serde::Serialize;
@@ -31,6 +32,7 @@ use crate::cli::output::work::name_for;
 use crate::cli::output::{cost, out, text};
 use crate::view::comparison::origin_of_results;
 use crate::view::harmless::{Terminal, harmless, last_redraw};
+use crate::view::merges::has_check;
 use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported, results_in_words};
 use crate::view::tasks::{
@@ -175,14 +177,30 @@ fn result(detail: &TaskDetail, reported: &Reported, work: &WorkSummary, name: &s
     let next = advice_in_words(work, name).into_iter().filter(|_| has_state && task.has_ended());
     let head = lines(state.into_iter().chain(next.map(|advice| ("next", Some(advice)))));
     let is_asking = matches!(work.reason, WorkReason::Question | WorkReason::Blocked);
-    head + &lines([
-        (INTERRUPTED, detail.summary.is_interrupted.then(|| AFTER_INTERRUPTION.into())),
-        ("check", (is_asking && task.has_failed_check()).then(|| "failed".into())),
-        ("denied", attention_of(task).is_none().then(|| reported.denied_tools.join(", "))),
-        ("cost", reported.cost()),
-        ("cost of all turns", total.and_then(|cost| cost.in_words())),
-        ("session", reported.session_id.clone()),
-    ])
+    head + &evidence(detail, work)
+        + &lines([
+            (INTERRUPTED, detail.summary.is_interrupted.then(|| AFTER_INTERRUPTION.into())),
+            ("check", (is_asking && task.has_failed_check()).then(|| "failed".into())),
+            ("denied", attention_of(task).is_none().then(|| reported.denied_tools.join(", "))),
+            ("cost", reported.cost()),
+            ("cost of all turns", total.and_then(|cost| cost.in_words())),
+            ("session", reported.session_id.clone()),
+        ])
+}
+
+/// What its tests prove. The JSON has more of the old tests' output.
+fn evidence(detail: &TaskDetail, work: &WorkSummary) -> String {
+    let Some(evidence) = &work.evidence else {
+        let settings = detail.settings.as_ref().filter(|it| it.agent.is_some() && has_check(it));
+        let is_off = settings.is_some_and(|settings| !proves(settings));
+        let none = "none; with --prove, a result says what its tests prove";
+        return lines([(
+            "evidence",
+            (is_off && work.state == WorkState::Ready).then(|| none.into()),
+        )]);
+    };
+    let findings = evidence.findings().into_iter().map(|finding| ("evidence", Some(finding)));
+    lines(findings.chain([("old tests", evidence.old_failure.clone())]))
 }
 
 fn worktree(detail: &TaskDetail, result: Option<&TaskResult>) -> String {

@@ -13,13 +13,14 @@ use leasehold::domain::describe::quoted;
 use leasehold::domain::nearest::hint;
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::spec::Words;
-use leasehold::internal::{checks_directory, set_project_check};
+use leasehold::internal::{Exposed, checks_directory, set_project_check};
 use leasehold::preview::checkout_of;
 use leasehold::types::{Access, Isolation, Network, TaskSettings};
 use regex_lite::Regex;
 use toml::Value;
 
 use super::file::{File, words_of};
+use crate::cli::args::isolation::expose;
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StateOption;
 use crate::cli::link::forwarded::{forwarded, on_laptop};
@@ -28,10 +29,13 @@ use crate::cli::output::failure::{self, Failure};
 use crate::view::merges::has_check;
 
 pub(crate) const NAME: &str = ".leasehold.toml";
-const KEYS: [&str; 9] = [
+const KEYS: [&str; 12] = [
     "check",
     "setup",
     "isolate",
+    "check_paths",
+    "check_env",
+    "prove",
     "parallel_checks",
     "network",
     "merge",
@@ -102,11 +106,11 @@ impl ProjectFile {
         Ok(spec)
     }
 
-    /// Gives a command with a worktree the file's `merge`, `stack`, `squash` and `isolate`. The others are for agents. Only
-    /// merging runs something, and so needs approval.
+    /// Gives a command with a worktree the file's `merge`, `stack`, `squash` and isolation. The others are for agents. Only
+    /// merging and what the sandbox exposes need approval.
     pub(crate) fn add_merge(
         spec: &mut Spec,
-        state_dir: impl FnOnce() -> Result<PathBuf, Failure>,
+        state_dir: impl Fn() -> Result<PathBuf, Failure>,
     ) -> Result<(), Failure> {
         let has_worktree = spec.worktree == Some(true)
             || spec.base.is_some()
@@ -132,6 +136,11 @@ impl ProjectFile {
                 spec.check.is_some() || spec.contract.as_ref().is_some_and(|it| it.check.is_some());
             let level = project.isolation()?.filter(|level| has_check && *level != Isolation::Off);
             spec.isolate = spec.isolate.or(level);
+            let exposed = project.exposed()?;
+            if level.is_some() && exposed != Exposed::default() {
+                project.require_approval(&state_dir()?)?;
+                expose(spec, exposed);
+            }
         }
         Ok(())
     }
@@ -229,6 +238,8 @@ impl ProjectFile {
             hosts.map(|hosts| hosts.parse().map_err(|why| self.file.error(&["network"], why)));
         spec.network = network.transpose()?.filter(|network| *network != Network::Off);
         spec.isolate = self.isolation()?;
+        expose(&mut spec, self.exposed()?);
+        spec.prove = self.file.get(&["prove"]).map(|_| self.is_on("prove")).transpose()?;
         spec.parallel_checks =
             self.value::<NonZeroU32>("parallel_checks", "a number from 1")?.map(NonZeroU32::get);
         self.merging()?.add_to(&mut spec);
@@ -237,7 +248,15 @@ impl ProjectFile {
     }
 
     fn isolation(&self) -> Result<Option<Isolation>, Failure> {
-        self.value("isolate", "true, \"files\" or false")
+        self.value("isolate", "\"strict\", true, \"files\" or false")
+    }
+
+    /// The paths and the variables that are added to the level of isolation.
+    pub(crate) fn exposed(&self) -> Result<Exposed, Failure> {
+        let paths = self.file.words(&["check_paths"])?;
+        let exposed = Exposed { paths, variables: self.file.words(&["check_env"])? };
+        exposed.check().map_err(|why| self.file.error(&[why.setting], why.to_string()))?;
+        Ok(exposed)
     }
 
     fn value<T: FromStr>(&self, key: &str, allowed: &str) -> Result<Option<T>, Failure> {
@@ -336,7 +355,7 @@ pub(crate) fn note_if_not_isolated(settings: &TaskSettings, state: &StateOption)
     let created = DirBuilder::new().recursive(true).mode(0o700).create(&directory);
     if created.and_then(|()| fs::File::create_new(directory.join("noted"))).is_ok() {
         failure::say(&format!(
-            "note: the check runs the agent's code with your privileges; to prevent that, use --isolate, or `isolate = true` in {NAME}"
+            "note: the check runs the agent's code with your privileges; to prevent that, use --isolate, or `isolate = \"strict\"` in {NAME}"
         ));
     }
 }

@@ -11,9 +11,12 @@ use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::Run;
 use crate::store::ops::{batch_members, find_task};
-use crate::worktree::trial::SOURCES;
 use crate::worktree::{belongs_to_tests, project_files};
 
+#[rustfmt::skip]
+const SOURCES: &[&str] = &[
+    "py", "js", "mjs", "cjs", "jsx", "ts", "tsx", "rs", "go", "c", "cc", "cpp", "java", "kt", "cs", "rb", "php", "swift", "ex", "zig", "sh",
+];
 /// What experiments are also written in.
 const OTHER_SOURCES: &[&str] =
     &["bash", "cu", "f90", "h", "hpp", "jl", "lua", "m", "pl", "pyx", "r"];

@@ -37,6 +37,10 @@ pub struct MergeOptions {
     pub setup: Option<Words>,
     /// For a merge, a local branch that replaces the tasks' base, also for later replies.
     pub into: Option<String>,
+    /// For a merge, further paths that its isolated checks may read.
+    pub check_paths: Vec<String>,
+    /// For a merge, the names of further variables that they get.
+    pub check_env: Vec<String>,
 }
 
 /// The outcome of a merge or discard request.

@@ -11,6 +11,7 @@ use crate::client::left_out::LeftOut;
 use crate::client::selection::{Selected, Selection};
 use crate::domain::describe::quoted;
 use crate::domain::erased::Sort;
+use crate::domain::isolation::Exposed;
 use crate::domain::merge::{MergeRequest, ResultState, base_branch, limit_name};
 use crate::domain::redrive::NewTry;
 use crate::domain::spec::Spec;
@@ -297,6 +298,9 @@ impl Queue {
             let change = Spec { check, setup, ..Spec::default() };
             change.apply(&mut task.settings, self.shared.clock.now(), &jiff::tz::TimeZone::UTC)?;
         }
+        let exposed =
+            Exposed { paths: options.check_paths.clone(), variables: options.check_env.clone() };
+        task.settings.set_options(&task.settings.options().exposing(exposed));
         let failed =
             entry.stored.last_merge.as_ref().filter(|it| it.state() != Some(Status::Completed));
         let new_base = (request.base_branch != entry.stored.base_branch).then(|| NewBase {

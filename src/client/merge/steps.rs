@@ -71,6 +71,8 @@ impl NewTask {
             squash: old.options().squash,
             stack: old.options().stack,
             isolate: old.options().isolate,
+            check_paths: old.options().check_paths,
+            check_env: old.options().check_env,
             cpus: old.options().cpus,
             mem: old.options().mem,
             ..TaskOptions::default()
@@ -110,6 +112,7 @@ impl NewTask {
         make_reply(&mut self, &request.task, &repair_prompt(&request, output));
         self.app.required_capabilities.push(limit::token(&request.repair_limit()));
         let settings = &mut self.settings;
+        let own = settings.options().exposing(running.options().exposed());
         if std::mem::take(&mut request.has_new_check) {
             settings.contract.get_or_insert_default().check =
                 running.contract.and_then(|it| it.check);
@@ -117,7 +120,7 @@ impl NewTask {
         if let Some((own, of_merge)) = settings.worktree.as_mut().zip(running.worktree) {
             own.setup = of_merge.setup;
         }
-        let options = TaskOptions { merge: true, repair: Some(request), ..settings.options() };
+        let options = TaskOptions { merge: true, repair: Some(request), ..own };
         (settings.env, settings.parameter_env) = (running.env, running.parameter_env);
         (settings.snapshot, settings.shell) = (running.snapshot, running.shell);
         (settings.notify, settings.when) = Default::default();

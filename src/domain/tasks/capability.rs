@@ -71,6 +71,9 @@ pub(crate) const REJECTED: &str = "leasehold:rejected";
 /// The token of the option `use_reserve`.
 pub(crate) const USE_RESERVE: &str = "leasehold:option:use_reserve";
 
+/// The token of `isolate = "strict"`. Older workers have that of the option, but cannot read this value.
+pub(crate) const STRICT: &str = "leasehold:option:isolate=strict";
+
 /// The token of workers whose allow-list has paths. Older workers lack it.
 ///
 /// A task has a token for each of its [`paths`] instead, which such a worker serves if it allows the path.

@@ -12,6 +12,7 @@ use super::reason::Reason;
 use crate::domain::scheduling::outage::Outage;
 use crate::domain::text::json::{self, Map, Value};
 use crate::domain::text::secret::masked;
+use crate::domain::work::evidence::TestEvidence;
 
 /// The field of a piece of evidence that holds the grounds, and its kind if it has nothing else.
 const FIELD: &str = "leasehold_grounds";
@@ -41,6 +42,9 @@ pub(crate) struct Grounds {
     /// What more runs of its check have shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub diagnosis: Option<Diagnosis>,
+    /// What its tests prove.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tests: Option<Box<TestEvidence>>,
     /// What the attempt has done to its own check, if that also fails on the base.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub progress: Option<CheckProgress>,

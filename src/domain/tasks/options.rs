@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use thiserror::Error;
 
-use super::capability::OPTION_PREFIX;
-use super::isolation::Isolation;
+use super::capability::{OPTION_PREFIX, STRICT};
+use super::isolation::{Exposed, Isolation};
 use super::merge::MergeRequest;
 use super::network::Network;
 use super::remote::Source;
@@ -47,6 +47,12 @@ pub struct TaskOptions {
     pub stop_unchanged: bool,
     /// How far the check is kept from the rest of the machine.
     pub isolate: Option<Isolation>,
+    /// The paths that an isolated check may read besides those of its level. Each begins with `/` or `~/`.
+    pub check_paths: Vec<String>,
+    /// The variables that an isolated check gets besides those of its level.
+    pub check_env: Vec<String>,
+    /// Whether further runs of a passed check find out what its tests prove. Absent means yes, if an agent's check has no network.
+    pub prove: Option<bool>,
     /// How many checks of agents may use the machine's network at once in this repository. Absent means 1.
     pub parallel_checks: Option<u32>,
     /// Patterns that find results in the output, each as `NAME=REGEX`.
@@ -114,6 +120,9 @@ impl TaskOptions {
             output_file,
             parallel_checks,
             stagger,
+            check_paths: _,
+            check_env: _,
+            prove: _,
             cpus: _,
             mem: _,
             size_texts: _,
@@ -150,6 +159,7 @@ impl TaskOptions {
             let (given, rule) = (count.to_string(), "give a number from 1 to 100");
             return Err(SettingsRefusal { setting: "parallel_checks", given, rule });
         }
+        self.exposed().check()?;
         if network.as_ref().is_some_and(|network| !network.is_valid()) {
             let (given, rule) = ("this list".into(), "give hosts such as pypi.org");
             return Err(SettingsRefusal { setting: "network", given, rule });
@@ -189,6 +199,9 @@ impl TaskOptions {
             mem: _,
             size_texts,
             isolate: _,
+            check_paths: _,
+            check_env: _,
+            prove: _,
             has_max_failures: _,
             use_reserve: _,
             output_file,
@@ -231,6 +244,9 @@ impl TaskOptions {
             stagger: None,
             size_texts: BTreeMap::new(),
             isolate: self.isolate,
+            check_paths: self.check_paths,
+            check_env: self.check_env,
+            prove: self.prove,
             has_max_failures: false,
             use_reserve: false,
             output_file: self.output_file,
@@ -250,6 +266,17 @@ impl TaskOptions {
             #[cfg(test)]
             sample: self.sample,
         }
+    }
+
+    pub(crate) fn exposed(&self) -> Exposed {
+        Exposed { paths: self.check_paths.clone(), variables: self.check_env.clone() }
+    }
+
+    /// The same with these paths and variables too.
+    pub(crate) fn exposing(self, more: Exposed) -> TaskOptions {
+        let mut exposed = self.exposed();
+        exposed.add(more);
+        TaskOptions { check_paths: exposed.paths, check_env: exposed.variables, ..self }
     }
 
     pub(crate) fn host(&self) -> Option<HostName> {
@@ -277,7 +304,43 @@ impl TaskOptions {
     /// The capabilities that a task with these options requires.
     pub(crate) fn tokens(&self) -> impl Iterator<Item = String> + use<> {
         let values = self.amounts().need_tokens().chain(self.stagger.map(stagger::token));
-        values.chain(tokens_of(self.given())).chain(self.host().map(|host| host.token()))
+        let strict = (self.isolate == Some(Isolation::Strict)).then(|| STRICT.to_owned());
+        let host = self.host().map(|host| host.token());
+        values.chain(tokens_of(self.given())).chain(strict).chain(host)
+    }
+}
+
+impl Exposed {
+    /// Validates the entries.
+    ///
+    /// # Errors
+    /// The first one that is not valid.
+    pub fn check(&self) -> Result<(), SettingsRefusal> {
+        let is_path = |path: &str| {
+            (path.starts_with('/') || path.starts_with("~/")) && !path.contains(char::is_control)
+        };
+        if let Some(path) = self.paths.iter().find(|path| !is_path(path)) {
+            let rule = "give a list of paths that begin with / or ~/";
+            return Err(SettingsRefusal {
+                setting: "check_paths",
+                given: format!("{path:?}"),
+                rule,
+            });
+        }
+        let is_name = |name: &str| {
+            !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+        };
+        if let Some(name) = self.variables.iter().find(|name| !is_name(name)) {
+            let rule = "give a list of names without values, such as [\"DATABASE_URL\"]";
+            // What follows `=` may be a secret.
+            let given = name.split_once('=').map_or(name.clone(), |(name, _)| format!("{name}=…"));
+            return Err(SettingsRefusal {
+                setting: "check_env",
+                given: format!("{given:?}"),
+                rule,
+            });
+        }
+        Ok(())
     }
 }
 
@@ -289,7 +352,7 @@ pub(crate) fn known_tokens(has_guardians: bool) -> impl Iterator<Item = String> 
     let mut options = TaskOptions::default().fields();
     options.remove("size_texts");
     options.retain(|name, _| has_guardians || !NEED_GUARDIANS.contains(&name.as_str()));
-    tokens_of(options)
+    tokens_of(options).chain([STRICT.to_owned()])
 }
 
 fn tokens_of(options: Map<String, Value>) -> impl Iterator<Item = String> {

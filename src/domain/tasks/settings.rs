@@ -295,7 +295,7 @@ impl TaskSettings {
     /// The time limit of an attempt, in seconds, with extra time for the checks of the contract.
     pub(crate) fn attempt_limit(&self) -> Option<f64> {
         // An agent's check may wait for its turn and be repeated, so only the runner limits each command.
-        if self.agent.is_some() && self.check_line().is_some() {
+        if self.agent.is_some() && self.check_line().is_some() || self.proves() {
             return None;
         }
         let allowance = self.contract.as_ref().map_or(0.0, Contract::allowance);
@@ -388,6 +388,14 @@ impl TaskSettings {
         self.options().isolate.unwrap_or_default()
     }
 
+    /// Whether experiments follow a passed check. Without a network they can affect nothing else, so they are the default.
+    pub(crate) fn proves(&self) -> bool {
+        let is_default = self.access() >= Some(Access::Edit) && self.isolation().is_offline();
+        self.worktree.is_some()
+            && self.check_line().is_some()
+            && self.options().prove.unwrap_or(is_default)
+    }
+
     /// The command lines of the setup and the check.
     pub(crate) fn tree_commands(&self) -> Vec<String> {
         self.setup()
@@ -466,6 +474,11 @@ impl TaskSettings {
         if self.isolation() != Isolation::Off && !has_check {
             let rule = "it isolates the check and not the task itself, so give a check";
             return refused("isolate", "set for this task".into(), rule);
+        }
+        // An agent may yet get its check and its worktree from the project file.
+        if self.options().prove == Some(true) && self.agent.is_none() && !self.proves() {
+            let rule = "it repeats the check in fresh worktrees, so give a check and a worktree";
+            return refused("prove", "set for this task".into(), rule);
         }
         match (self.network(), self.access()) {
             (Network::Off, _) | (_, Some(Access::Edit)) | (Network::Any, Some(Access::Full)) => {}

@@ -20,7 +20,7 @@ pub use values::{Bytes, Exit, Input, Seconds, Time, Words};
 use super::agent_options::{Access, AgentOptions, DEFAULT_MAX_FAILURES};
 use super::capability::DEFAULT_TARGET;
 use super::contract::{CHECK_SECONDS, Check, Contract};
-use super::isolation::Isolation;
+use super::isolation::{Exposed, Isolation};
 use super::network::Network;
 use super::options::TaskOptions;
 use super::settings::{TaskLimits, TaskSettings, When, checked_priority};
@@ -124,8 +124,14 @@ pub struct Spec {
     pub squash: Option<bool>,
     /// Start each turn from the newest code: the base's tip with its merged branch. It implies merge and squash, and after_task then waits for that task's merge.
     pub stack: Option<bool>,
-    /// Run the check in a sandbox: true, "files" to keep the machine's network, or false.
+    /// Run the check in a sandbox: "strict" for an empty home, true, "files" to keep the machine's network, or false.
     pub isolate: Option<Isolation>,
+    /// Further paths that an isolated check may read. Each begins with / or ~/. An edit adds to them.
+    pub check_paths: Option<Words>,
+    /// The names of further variables that an isolated check gets. An edit adds to them.
+    pub check_env: Option<Words>,
+    /// Find out what the tests prove, with up to three more runs of a check that has passed. By default only for an agent's check without a network.
+    pub prove: Option<bool>,
     /// How many checks of agents may use the machine's network at once in this repository. The default is 1.
     #[schemars(range(min = 1, max = 100))]
     pub parallel_checks: Option<u32>,
@@ -338,6 +344,9 @@ impl Spec {
         ];
         let request = requests.into_iter().find_map(|(field, is_given)| is_given.then_some(field));
         let is_in_place = self.in_place == Some(true) || self.worktree == Some(false);
+        if is_in_place && self.prove == Some(true) {
+            return Err(conflict("prove", "in_place"));
+        }
         if let Some(field) = request {
             if is_in_place {
                 return Err(conflict(field, "in_place"));
@@ -516,6 +525,7 @@ fn with_metrics(mut old: Vec<String>, new: Vec<String>) -> Vec<String> {
 impl TaskOptions {
     /// Overrides the options that `spec` sets, and keeps the rest.
     fn with(self, spec: &Spec) -> TaskOptions {
+        let words = |list: &Option<Words>| list.iter().flat_map(Words::to_vec).collect();
         let may_stack = spec.merge != Some(false) && spec.squash != Some(false);
         let stack = spec.stack.unwrap_or(self.stack) && may_stack;
         TaskOptions {
@@ -531,6 +541,9 @@ impl TaskOptions {
             output_file: spec.output_file.clone().or(self.output_file),
             trust_values: spec.trust_values.unwrap_or(self.trust_values),
             isolate: spec.isolate.or(self.isolate),
+            check_paths: self.check_paths,
+            check_env: self.check_env,
+            prove: spec.prove.or(self.prove),
             parallel_checks: spec.parallel_checks.or(self.parallel_checks),
             cpus: spec.cpus.or(self.cpus).filter(|count| *count > 0),
             mem: spec.mem.map(|size| size.0).or(self.mem).filter(|size| *size > 0),
@@ -547,5 +560,6 @@ impl TaskOptions {
             #[cfg(test)]
             sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
         }
+        .exposing(Exposed { paths: words(&spec.check_paths), variables: words(&spec.check_env) })
     }
 }

@@ -89,11 +89,15 @@ pub fn cause_of_check(output: &str) -> Option<String> {
         !line.starts_with("leasehold: ") && (line.contains("fail") || !line.contains(" passed"))
     };
     let lines = Vec::from_iter(output.lines().filter(is_relevant));
-    // TAP, Go and pytest end with a summary that names no test.
+    // TAP, Go, pytest, Maven, Jest and Mocha end with a summary that names no test, and may follow a type check.
     let names_test = |line: &&str| {
         line.starts_with("not ok ")
             || line.starts_with("--- FAIL: ")
             || line.starts_with("FAILED ") && line.contains("::")
+            || line.starts_with("[ERROR]   ") && line.contains("Test")
+            || line.starts_with("● ") && line.contains(" › ")
+            || line.starts_with("AssertionError [")
+            || line.contains("): error TS")
     };
     if let Some(test) = lines.iter().map(|line| line.trim()).rfind(names_test) {
         return Some(uncoloured(test));
@@ -107,6 +111,41 @@ pub fn cause_of_check(output: &str) -> Option<String> {
             .filter(|_| found.trim_start().starts_with("at "))
             .map_or(found, |line| uncoloured(line.trim())),
     )
+}
+
+/// As [`cause_of_check`], but an error further up wins over a last line that names no failure.
+pub(crate) fn failed_test(output: &str) -> Option<String> {
+    let is_failure = |line: &String| {
+        let line = line.to_lowercase();
+        ["fail", "error", "assert", "panic", "not ok", "expected", "●"]
+            .iter()
+            .any(|it| line.contains(it))
+    };
+    let cause = cause_of_check(output);
+    let error = || output.lines().rfind(|line| line.contains("Error: ")).map(|it| it.trim().into());
+    cause.clone().filter(is_failure).or_else(error).or(cause)
+}
+
+/// Whether a check has missed its threshold of coverage, and reports no failed test.
+pub(crate) fn lacks_only_coverage(output: &str) -> bool {
+    // pytest-cov, coverage.py, c8 and Vitest, Jest, and JaCoCo.
+    const SIGNS: [&str; 5] = [
+        "FAIL Required test coverage of",
+        "Coverage failure: total of",
+        "ERROR: Coverage for ",
+        "coverage threshold for ",
+        "Coverage checks have not been met",
+    ];
+    let words = Vec::from_iter(output.split_whitespace());
+    // Such as `2 failed,` or `1 error`.
+    let counts_failures = words.windows(2).any(|pair| {
+        pair[0].parse::<u32>().is_ok_and(|count| count > 0)
+            && ["failed", "failing", "error", "errors"].contains(&pair[1].trim_end_matches(','))
+    });
+    let names_failure = output.lines().map(str::trim).any(|line| {
+        ["FAILED ", "not ok ", "✖ ", "AssertionError"].iter().any(|start| line.starts_with(start))
+    });
+    SIGNS.iter().any(|sign| output.contains(sign)) && !counts_failures && !names_failure
 }
 
 /// Why pytest could not import its tests. Its summary only lists their files.

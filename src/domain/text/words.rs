@@ -38,6 +38,17 @@ pub fn short_id(id: &str) -> String {
     prefix(id, 8).to_owned()
 }
 
+/// Such as `a, b, c and 2 more`. Nothing without items.
+pub(crate) fn listed(items: impl IntoIterator<Item: ToString>) -> Option<String> {
+    const MAX_NAMED: usize = 3;
+    let mut names = items.into_iter().map(|item| item.to_string());
+    let named = names.by_ref().take(MAX_NAMED).collect::<Vec<_>>().join(", ");
+    (!named.is_empty()).then(|| match names.count() {
+        0 => named,
+        more => format!("{named} and {more} more"),
+    })
+}
+
 #[cfg(test)]
 mod tests {
     #[test]

@@ -6,12 +6,14 @@
 //! |---|---|
 //! | Why does this need me? | [`state`], from the [`facts`] |
 //! | What do I type next? | [`advice`] |
+//! | What do its tests prove? | [`evidence`] |
 //! | Why has it not started? | [`order`] |
 //! | Why was it paid again? | [`payment`] |
 //! | Why does it count as taken? | [`taken`] |
 //! | What do scripts get? | [`released`] |
 
 pub(crate) mod advice;
+pub(crate) mod evidence;
 pub(crate) mod facts;
 pub(crate) mod ids;
 pub(crate) mod order;

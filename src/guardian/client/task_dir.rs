@@ -196,6 +196,10 @@ impl TaskDir {
         fs::write(self.0.join(UNCHECKED), serde_json::to_vec(work)?)
     }
 
+    pub(crate) fn forget_unchecked(&self) -> io::Result<()> {
+        disk::found(fs::remove_file(self.0.join(UNCHECKED))).map(drop)
+    }
+
     pub(crate) fn unchecked(&self) -> Option<Unchecked> {
         serde_json::from_slice(&fs::read(self.0.join(UNCHECKED)).ok()?).ok()
     }

@@ -117,6 +117,35 @@ pub(super) async fn file(web: Data<Web>, request: HttpRequest, id: Path<String>)
     .await
 }
 
+/// What the tests prove, with the failure of the old ones.
+pub(super) fn evidence(work: &WorkSummary) -> Markup {
+    let findings = work.evidence.as_ref().map(|it| it.findings()).unwrap_or_default();
+    let output = work.evidence.iter().flat_map(|it| &it.old_output);
+    let output = Vec::from_iter(output.map(|line| harmless(&line.replace('\t', "  "))));
+    html! {
+        section.card.evidence data-part="evidence" aria-label="Evidence" hidden[findings.is_empty()] {
+            @if let Some((first, rest)) = findings.split_first() {
+                h2 { (harmless(&capitalized(first))) }
+                @for finding in rest { p.soft { (harmless(&capitalized(finding))) } }
+            }
+            @if !output.is_empty() {
+                details #old-tests {
+                    summary {
+                        "The old tests fail"
+                        @if let Some(line) = work.evidence.as_ref().and_then(|it| it.old_failure.as_ref()) { ": " code { (harmless(line)) } }
+                    }
+                    pre { (output.join("\n")) }
+                }
+            }
+        }
+    }
+}
+
+fn capitalized(words: &str) -> String {
+    let mut letters = words.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
+
 /// The branch, its base, and how to merge it.
 pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChanges) -> Markup {
     let Some(tree) = &whole.definition.worktree else { return html! {} };

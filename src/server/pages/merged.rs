@@ -16,7 +16,7 @@ use crate::server::Web;
 use crate::server::api::diffs::with_git;
 use crate::server::problem::{Answer, Problem};
 use crate::view::harmless::harmless;
-use crate::view::merged_branch::{progress, reviewed_in_words};
+use crate::view::merged_branch::{evidence_in_words, is_marked, progress, reviewed_in_words};
 use crate::view::worktrees::Stat;
 
 pub(super) const FILE_PATH: &str = "/merged/file";
@@ -148,6 +148,7 @@ fn commit(MergedCommit { id, subject, result, .. }: &MergedCommit, reader: &Read
                     @if let Some(result) = result {
                         " · " (harmless(&result.name)) " · "
                         span.plus[result.reviewed == Reviewed::Yes] { (reviewed_in_words(result.reviewed)) }
+                        @if let Some(words) = evidence_in_words(result) { " · " span.asks[is_marked(result)] { (harmless(&words)) } }
                     }
                 }
             }

@@ -216,6 +216,7 @@ fn result(task: &ReportedTask) -> Markup {
         @if let Some(command) = task.unnamed_command() { p.soft { code { (harmless(command)) } } }
         @if let Some(problem) = problem { p { (with_code(&problem)) } }
         @if !output.is_empty() { pre { (output.join("\n")) } }
+        @if let Some(line) = task.old_failure() { p.soft { "Old tests: " code { (harmless(line)) } } }
         @if let Some(answer) = &task.answer { p.answer { (excerpt(answer, task.needs_reply())) } }
         @if let Some(followers) = task.followers_in_words() { p.soft { (followers) } }
         @for (command, condition) in task.advice().into_iter().filter(|(_, condition)| condition.is_some() || task.work.state == WorkState::Ready) {

@@ -64,14 +64,16 @@ impl Round {
     }
 }
 
-/// What needs attention, and then the answers and the branches that the user has not taken. Each conversation counts once.
+/// What needs attention, and then the answers and the branches that the user has not taken, the marked ones first. Each
+/// conversation counts once.
 pub(super) fn results(report: &Report) -> impl Iterator<Item = &ReportedTask> {
     let is_open = |task: &&ReportedTask| match &task.result {
         Some(result) => !matches!(result.state, ResultState::Taken | ResultState::Deleted),
         None => task.answer.is_some(),
     };
     let mut conversations = HashSet::new();
-    let all =
-        report.attention.iter().chain(report.done.iter().chain(&report.still_open).filter(is_open));
+    let open = report.done.iter().chain(&report.still_open).filter(is_open);
+    let (marked, others): (Vec<_>, Vec<_>) = open.partition(|task| task.work.is_marked());
+    let all = report.attention.iter().chain(marked).chain(others);
     all.filter(move |task| conversations.insert(task.reply_to.as_ref().unwrap_or(&task.id)))
 }

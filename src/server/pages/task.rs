@@ -153,6 +153,7 @@ async fn result(
             p.cut data-part="unmerged" {
                 @if let Some(problem) = whole.result.as_ref().and_then(|result| result.problem.as_ref()) { strong { (with_code(problem)) } }
             }
+            (changes::evidence(&whole.task.work))
             div.outcome { (conversation(task, turns)) (changes::branch(detail, &whole, &changes)) }
             @if whole.definition.worktree.is_some() { (changes::files(detail, &changes, view).await) }
             (review::bar(web, &whole, changes.tree.as_ref(), turns, round, reader).await?)

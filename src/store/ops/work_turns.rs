@@ -9,6 +9,7 @@ use super::work_items::turns_of;
 use super::worktrees::worktrees_in;
 use crate::domain::erased::Sort;
 use crate::domain::status::Status;
+use crate::domain::work::evidence::TestEvidence;
 use crate::domain::work::facts::Role;
 use crate::domain::worktree::{TARGET, Worktree};
 use crate::store::engine::{Query, at_one_moment, query};
@@ -34,9 +35,15 @@ pub(crate) struct StoredTurns {
     pub is_discarded: bool,
     /// Whether there is an agent's session to reply in.
     pub has_session: bool,
+    /// What the tests prove about the commits of all turns and repairs, oldest first.
+    pub evidence: Vec<TestEvidence>,
 }
 
 impl StoredTurns {
+    pub fn evidence_of(&self, commit: &str) -> Option<TestEvidence> {
+        self.evidence.iter().rfind(|evidence| evidence.commit == commit).cloned()
+    }
+
     /// For a task that is alone.
     pub fn of(task: &Run) -> StoredTurns {
         let unfinished = (!task.has_ended()).then(|| (task.clone(), Role::FirstTurn));
@@ -93,6 +100,7 @@ pub(crate) fn stored_turns(
                     is_retried: retried.contains(&latest.id) && !is_answered,
                     is_discarded: discarded.contains(&latest.id),
                     has_session: sessions.contains(id),
+                    evidence: all.iter().filter_map(|turn| Some(*turn.grounds().tests?)).collect(),
                 };
                 found.insert(id.clone(), turns);
             }

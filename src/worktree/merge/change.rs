@@ -12,7 +12,7 @@ use crate::worktree::Result;
 use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point, since};
 use crate::worktree::git::Git;
 use crate::worktree::stage::Snapshot;
-use crate::worktree::tree::{Record, Stage};
+use crate::worktree::tree::{Record, Stage, Tree};
 
 /// The changes in the tree of a running task. Nothing if the tree is not on this host, or not ready.
 pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawDiff>> {
@@ -22,6 +22,19 @@ pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawD
     let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
     let Snapshot { git, files, .. } = &Snapshot::take(path, &record)?;
     compare(git, &record.diff_start(git)?, files, limit).map(Some)
+}
+
+impl Tree {
+    /// The commit with the code that the task's files would have without this work, and without its earlier turns.
+    pub(crate) fn base_of_work(&self) -> Result<String> {
+        let record = &self.record;
+        let start = record.diff_start(&self.git()?)?;
+        if record.merging.is_none() {
+            return Ok(start);
+        }
+        let tree_id = WorkId::new(&record.tree_id);
+        Repository::of(self)?.without_earlier_turns(start, &tree_id, &record.base_branch)
+    }
 }
 
 impl Record {

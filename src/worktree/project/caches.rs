@@ -3,13 +3,15 @@
 use std::collections::VecDeque;
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::changes::{Changes, Role};
 use super::{Project, files};
+use crate::domain::isolation::Isolation;
+use crate::isolation::TOOL_CACHES;
 
 /// Their tools need to write anywhere in them, so they start empty.
-const UNSHARED: [&str; 10] = [
+const UNSHARED: [&str; 11] = [
     "uv",
     "pip",
     "go-build",
@@ -20,6 +22,7 @@ const UNSHARED: [&str; 10] = [
     "bazel",
     "zig",
     "pnpm",
+    "virtualenv",
 ];
 /// With these, a user may have moved a cache to where the sandbox cannot write.
 const MOVED: [&str; 7] = [
@@ -43,14 +46,36 @@ pub(super) fn provide(project: &Project) -> io::Result<()> {
         return Ok(());
     }
     UNSHARED.iter().try_for_each(|name| fs::create_dir_all(own.join(name)))?;
-    let users = project.home("XDG_CACHE_HOME", ".cache");
-    users.map_or(Ok(()), |users| mirror(&users, &own, DEPTH, MAX_ENTRIES))
+    let Some(users) = project.home("XDG_CACHE_HOME", ".cache") else { return Ok(()) };
+    let mut entries = files::children(&users);
+    if project.needs.isolation == Isolation::Strict {
+        // A link to an entry that the check cannot see would keep its tool from creating a new one.
+        let named =
+            Vec::from_iter(project.needs.exposed.paths.iter().map(|it| project.with_home(it)));
+        entries.retain(|entry| {
+            TOOL_CACHES.contains(&files::name(entry))
+                || named
+                    .iter()
+                    .map(Path::new)
+                    .any(|it| it.starts_with(entry) || entry.starts_with(it))
+        });
+    }
+    mirror_entries(entries, &own, DEPTH, MAX_ENTRIES)
 }
 
 /// Mirrors `from` in `to`, with real directories for the first `depth` levels and symlinks to their contents.
 /// A directory with too many entries for `budget` becomes a single symlink.
-pub(super) fn mirror(from: &Path, to: &Path, depth: usize, mut budget: usize) -> io::Result<()> {
-    let mut open = VecDeque::from([(files::children(from), to.to_owned(), 1)]);
+pub(super) fn mirror(from: &Path, to: &Path, depth: usize, budget: usize) -> io::Result<()> {
+    mirror_entries(files::children(from), to, depth, budget)
+}
+
+fn mirror_entries(
+    entries: Vec<PathBuf>,
+    to: &Path,
+    depth: usize,
+    mut budget: usize,
+) -> io::Result<()> {
+    let mut open = VecDeque::from([(entries, to.to_owned(), 1)]);
     while let Some((entries, to, level)) = open.pop_front() {
         fs::create_dir_all(&to)?;
         for entry in entries {

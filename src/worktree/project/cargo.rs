@@ -11,7 +11,6 @@ use super::ecosystem::Ecosystem;
 use super::listing::Listing;
 use super::propose::{INSTALLED, Proposal, text};
 use super::{Project, caches, files};
-use crate::domain::isolation::Isolation;
 use crate::domain::paths::normalized;
 
 const CONFIGS: [&str; 2] = ["config.toml", "config"];
@@ -70,7 +69,7 @@ impl Ecosystem for Cargo {
     fn outdated(&self, project: &Project) -> Vec<String> {
         let (root, mut names) = (&project.checkout.root, BTreeSet::new());
         // The lock file also has the crates of other platforms and features, which no build has fetched.
-        for manifest in project.checkout.named("Cargo.toml") {
+        for manifest in project.checkout.own("Cargo.toml") {
             let manifest =
                 files::text(&root.join(manifest)).parse::<toml::Table>().unwrap_or_default();
             let listed =
@@ -82,13 +81,13 @@ impl Ecosystem for Cargo {
             );
         }
         let crates = Vec::from_iter(
-            project.checkout.named("Cargo.lock").flat_map(|file| locked(&root.join(file))),
+            project.checkout.own("Cargo.lock").flat_map(|file| locked(&root.join(file))),
         );
         let is_fetched = fetched(project);
         names.retain(|name| {
             let mut versions = crates.iter().filter(|it| it.0 == *name).peekable();
             // Without isolation, Cargo downloads them by itself.
-            project.needs.isolation == Isolation::Full
+            project.needs.isolation.is_offline()
                 && versions.peek().is_some()
                 && !versions.any(&is_fetched)
         });
@@ -96,7 +95,7 @@ impl Ecosystem for Cargo {
     }
 
     fn unfetched(&self, project: &Project) -> Vec<String> {
-        let new = Vec::from_iter(project.checkout.named("Cargo.lock").flat_map(|file| {
+        let new = Vec::from_iter(project.checkout.own("Cargo.lock").flat_map(|file| {
             &locked(&project.tree.join(file)) - &locked(&project.checkout.root.join(file))
         }));
         // A build fetches only the crates of this platform.
@@ -199,7 +198,7 @@ impl Ecosystem for Cargo {
     /// Warns of a dependency whose relative path leaves the repository.
     fn warning(&self, checkout: &Listing) -> Option<String> {
         let pattern = Regex::new(r#"(?m)^[^#\n]*\bpath *= *"(\.\.[^"]*)""#).ok()?;
-        checkout.named("Cargo.toml").find_map(|manifest| {
+        checkout.own("Cargo.toml").find_map(|manifest| {
         let file = checkout.root.join(manifest);
         let leaves = |path: &Path| path.exists() && !path.starts_with(&checkout.root);
         let text = files::text(&file);

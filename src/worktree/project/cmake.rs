@@ -5,7 +5,8 @@ use std::path::Path;
 use super::build::Build;
 use super::ecosystem::Ecosystem;
 use super::files;
-use super::propose::Proposal;
+use super::propose::{Proposal, text};
+use crate::agents::regex;
 use crate::domain::describe::quoted;
 
 pub(super) struct CMake;
@@ -24,6 +25,20 @@ impl Ecosystem for CMake {
             is_fallback: true,
             ..Proposal::new("CMake project", &check, Build::NATIVE)
         })
+    }
+
+    /// Many libraries build their tests only with an option of their own.
+    fn alternatives(&self, directory: &Path) -> Vec<Proposal> {
+        let lists = text(directory, "CMakeLists.txt");
+        let option =
+            regex(r"(?im)^\s*(?:cmake_dependent_)?option *\(\s*((?:\w+_)?(?:TESTS?|TESTING))\s");
+        let flags: String =
+            option.captures_iter(&lists).map(|it| format!(" -D{}=ON", &it[1])).collect();
+        let with_flags = |plain: Proposal| Proposal {
+            check: plain.check.replacen("cmake", &format!("cmake{flags}"), 1),
+            ..plain
+        };
+        self.propose(directory).filter(|_| !flags.is_empty()).map(with_flags).into_iter().collect()
     }
 
     fn is_tied_to_checkout(&self, directory: &Path) -> bool {

@@ -16,6 +16,11 @@ pub(super) trait Ecosystem: Sync {
     /// The commands that test and install the project in a directory.
     fn propose(&self, directory: &Path) -> Option<Proposal>;
 
+    /// The commands to try if that check fails, or runs no test.
+    fn alternatives(&self, directory: &Path) -> Vec<Proposal> {
+        Vec::new()
+    }
+
     /// Whether a file says which packages are needed.
     fn is_manifest(&self, file: &Path) -> bool {
         false

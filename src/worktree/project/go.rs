@@ -36,7 +36,7 @@ fn users_modules(project: &Project) -> Option<PathBuf> {
 
 /// The modules that the manifests below `root` require, each with its version.
 fn required(project: &Project, root: &Path) -> BTreeSet<(String, String)> {
-    let texts = project.checkout.named(MANIFEST).map(|file| files::text(&root.join(file)) + "\n");
+    let texts = project.checkout.own(MANIFEST).map(|file| files::text(&root.join(file)) + "\n");
     let text: String = texts.collect();
     let is_replaced =
         |path: &str| text.lines().any(|line| line.contains("=>") && line.contains(path));
@@ -101,7 +101,7 @@ impl Ecosystem for Go {
 
     /// The modules are in a cache, and downloading them again costs nothing.
     fn is_bare(&self, project: &Project) -> bool {
-        project.checkout.named(MANIFEST).next().is_some()
+        project.checkout.own(MANIFEST).next().is_some()
     }
 
     fn is_manifest(&self, file: &Path) -> bool {

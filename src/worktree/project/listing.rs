@@ -18,6 +18,7 @@ pub(super) struct Listing {
     pub tracked: BTreeSet<PathBuf>,
     /// The tracked symbolic links.
     pub links: Vec<PathBuf>,
+    pub submodules: Vec<PathBuf>,
     /// The outermost files and directories that are not tracked.
     pub untracked: BTreeSet<PathBuf>,
     /// Those of them in which everything is ignored.
@@ -64,6 +65,7 @@ impl Listing {
                 self.tracked.insert(tracked);
             }
         }
+        self.submodules.extend_from_slice(&submodules);
         Ok(submodules)
     }
 
@@ -73,6 +75,16 @@ impl Listing {
 
     pub fn is_untracked(&self, path: &Path) -> bool {
         path.ancestors().any(|outer| self.untracked.contains(outer))
+    }
+
+    /// Whether a path is outside the submodules. Their manifests are those of other projects, which nobody installs here.
+    pub fn is_own(&self, path: &Path) -> bool {
+        !self.submodules.iter().any(|submodule| path.starts_with(submodule))
+    }
+
+    /// The manifests with this name that say what this project needs.
+    pub fn own<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a PathBuf> {
+        self.named(name).filter(|path| self.is_own(path))
     }
 
     /// The tracked files with this name.

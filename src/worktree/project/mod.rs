@@ -19,6 +19,7 @@ mod instructions;
 mod listing;
 mod make;
 mod manifests;
+mod maven;
 mod node;
 mod paths;
 mod propose;
@@ -45,7 +46,7 @@ use super::git::{Git, is_repository_variable};
 use super::remove::delete_all;
 use super::tree::{ENVIRONMENT, Tree};
 use crate::domain::agent_options::Access;
-use crate::domain::isolation::Isolation;
+use crate::domain::isolation::{Exposed, Isolation};
 use crate::domain::network::Network;
 use crate::domain::paths::normalized;
 use crate::domain::settings::TaskSettings;
@@ -54,8 +55,15 @@ use ecosystem::Ecosystem;
 use listing::Listing;
 
 /// `init` takes a [fallback](Proposal::is_fallback) only if none before it has a proposal.
-static ECOSYSTEMS: [&dyn Ecosystem; 6] =
-    [&python::Python, &node::Node, &cargo::Cargo, &go::Go, &cmake::CMake, &make::Make];
+static ECOSYSTEMS: [&dyn Ecosystem; 7] = [
+    &python::Python,
+    &node::Node,
+    &cargo::Cargo,
+    &go::Go,
+    &maven::Maven,
+    &cmake::CMake,
+    &make::Make,
+];
 /// A larger file on a command line is data.
 const MAX_SCRIPT_BYTES: u64 = 256 << 10;
 
@@ -82,6 +90,7 @@ pub(crate) struct Needs {
     pub has_network: bool,
     /// That of its check.
     pub isolation: Isolation,
+    pub exposed: Exposed,
     /// Whether a variable that leads to both code and missing data keeps its value.
     #[serde(default)]
     pub prefers_data: bool,
@@ -98,6 +107,7 @@ impl Needs {
             is_sandboxed: settings.access() == Some(Access::Edit),
             has_network: settings.network() != Network::Off,
             isolation: settings.isolation(),
+            exposed: settings.options().exposed(),
             // An agent or a check must never run the code of the checkout.
             prefers_data: settings.access().is_none() && settings.check_line().is_none(),
             explicit: settings.env.keys().cloned().collect(),

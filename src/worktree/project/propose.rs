@@ -48,6 +48,12 @@ impl Proposal {
     pub fn all(directory: &Path) -> Vec<Proposal> {
         ECOSYSTEMS.iter().filter_map(|ecosystem| ecosystem.propose(directory)).collect()
     }
+
+    /// What to try if none of those runs the tests.
+    pub fn alternatives(directory: &Path) -> Vec<Proposal> {
+        let all = ECOSYSTEMS.iter().flat_map(|ecosystem| ecosystem.alternatives(directory));
+        all.map(|proposal| Proposal { is_fallback: true, ..proposal }).collect()
+    }
 }
 
 pub(super) fn text(directory: &Path, name: &str) -> String {
@@ -102,6 +108,7 @@ mod tests {
                 &["CMakeLists.txt=project(a)"],
                 "cmake -B build && cmake --build build -j $(nproc) && ctest --test-dir build --output-on-failure []",
             ),
+            (&["pom.xml=<project/>", "mvnw="], "./mvnw -B test []"),
             (&["package.json={}", "Makefile=all:\ncheck: all"], "make check []"),
             (&[r#"package.json={"scripts": {"test": "echo no test specified"}}"#], ""),
         ] {

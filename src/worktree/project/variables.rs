@@ -83,7 +83,7 @@ impl Project {
 
     pub(super) fn is_offline(&self, role: Role) -> bool {
         self.is_sandboxed(role) && !self.needs.has_network
-            || role == Role::Check && self.needs.isolation == Isolation::Full
+            || role == Role::Check && self.needs.isolation.is_offline()
     }
 
     pub(super) fn has_own_caches(&self) -> bool {

@@ -50,22 +50,20 @@ impl Tree {
         let checkout = project.map(|project| &project.checkout).or(listed.as_ref());
         let mut untracked: Vec<PathBuf> =
             checkout.iter().flat_map(|it| &it.untracked).map(|path| root.join(path)).collect();
+        let is_environment = |path: &PathBuf| {
+            path.is_dir() && (is_cache(path) || project.is_some_and(|it| it.names(path)))
+        };
         untracked.retain(|path| {
             let name = files::name(path);
-            let is_named = |project: &Project| {
-                project
-                    .variables
-                    .values()
-                    .any(|value| value.to_string_lossy().contains(&*path.to_string_lossy()))
-            };
-            let is_private = name.starts_with('.')
-                && !(path.is_dir() && (is_cache(path) || project.is_some_and(is_named)));
+            let is_private = name.starts_with('.') && !is_environment(path);
             let leads_to_code =
                 || path.is_symlink() && project.is_some_and(|it| it.leads_to_code(path));
             !is_private && name != "__pycache__" && !leads_to_code()
         });
         untracked.sort_on_cached(|path| (!path.is_dir(), path.iter().count()));
         untracked.truncate(MAX_UNTRACKED);
+        let (environments, data): (Vec<_>, Vec<_>) =
+            untracked.into_iter().partition(is_environment);
         let pythons = project.iter().flat_map(|it| &it.pythons).flat_map(|env| env.foundations());
         // The checkout may be one of the user's own worktrees.
         let main =
@@ -74,7 +72,8 @@ impl Tree {
         Ok(View {
             writable: vec![self.path.clone(), data_directory(&self.path)],
             protected: protected(&self.path, &self.directory()),
-            readable: own.into_iter().chain(untracked).chain(pythons).collect(),
+            readable: own.into_iter().chain(environments).chain(pythons).collect(),
+            data,
             hidden: main.map(Into::into).into_iter().chain([root]).collect(),
             ..View::default()
         })
@@ -82,6 +81,12 @@ impl Tree {
 }
 
 impl Project {
+    /// Whether a variable of the task mentions this path.
+    fn names(&self, path: &Path) -> bool {
+        let path = path.to_string_lossy();
+        self.variables.values().any(|value| value.to_string_lossy().contains(&*path))
+    }
+
     fn leads_to_code(&self, link: &Path) -> bool {
         let inside = link.canonicalize().ok().and_then(|real| self.inside(&real));
         inside.is_some_and(|path| !self.checkout.is_untracked(&path))

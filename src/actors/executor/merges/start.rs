@@ -189,6 +189,11 @@ async fn checks(
     let mut others = others.filter(|it| it.cwd == own.cwd && it.check_line().is_some()).rev();
     let setup =
         own.setup().or_else(|| others.find_map(TaskSettings::setup)).map(<[String]>::to_vec);
+    // Every check runs the tests of all tasks, and so needs what any of those may see.
+    let mut exposed = own.options().exposed();
+    held.iter()
+        .flat_map(|(_, settings)| settings)
+        .for_each(|it| exposed.add(it.options().exposed()));
     for (id, settings) in held {
         has_isolated_work |= settings.as_ref().is_some_and(|it| it.isolation() != Isolation::Off);
         if candidate.unchecked.contains(id) {
@@ -223,6 +228,7 @@ async fn checks(
             continue;
         };
         check.task_ids.push(id.clone());
+        check.place.exposed.clone_from(&exposed);
         for (name, value) in settings.kept_variables().filter(|_| *id != request.task) {
             if own.env.get(name) != Some(value) {
                 check.place.env.insert(name.clone(), value.clone());

@@ -18,7 +18,9 @@ use crate::cli::output::out;
 use crate::cli::output::pager::Pager;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
-use crate::view::merged_branch::{description, progress, reviewed_in_words};
+use crate::view::merged_branch::{
+    description, evidence_in_words, is_marked, progress, reviewed_in_words,
+};
 use crate::view::worktrees::{ChangedFile, Stat};
 
 impl Diff {
@@ -129,6 +131,7 @@ fn commit_json(MergedCommit { id, subject, result, .. }: &MergedCommit) -> serde
         "subject": subject,
         "task_id": result.map(|it| &it.task_id),
         "name": result.map(|it| &it.name),
+        "evidence": result.and_then(|it| it.evidence.as_ref()),
         "is_reviewed": result.is_some_and(|it| it.reviewed == Reviewed::Yes),
     })
 }
@@ -143,11 +146,17 @@ fn heading(review: &MergedReview) -> String {
             let colour = if it.reviewed == Reviewed::Yes { Colour::Green } else { Colour::Dim };
             paint(&format!("  ({})", reviewed_in_words(it.reviewed)), colour)
         });
+        let evidence = commit.result.as_ref().and_then(|result| {
+            let colour = if is_marked(result) { Colour::Yellow } else { Colour::Dim };
+            let words = paint(&harmless(&evidence_in_words(result)?), colour);
+            Some(format!("  {:7}  {:width$}  {words}\n", "", ""))
+        });
         format!(
-            "  {:.7}  {name}{}  {subject}{}\n",
+            "  {:.7}  {name}{}  {subject}{}\n{}",
             commit.id,
             " ".repeat(width - name.width()),
-            state.unwrap_or_default()
+            state.unwrap_or_default(),
+            evidence.unwrap_or_default()
         )
     };
     format!(

@@ -121,7 +121,8 @@ pub(super) fn detect(
     let with_builds =
         parts.iter().any(|part| part.build.is_some()).then(|| parts.iter().map(built).collect());
     let alone = (own.len() < parts.len()).then_some(own);
-    let fallbacks = fallbacks.into_iter().map(|part| vec![part]);
+    let fallbacks =
+        fallbacks.into_iter().chain(Proposal::alternatives(directory)).map(|part| vec![part]);
     let all = [parts].into_iter().chain(with_builds).chain(alone).chain(fallbacks);
     let plans: Vec<Plan> = all.filter(|parts| !parts.is_empty()).map(Plan::of).collect();
     Ok((!plans.is_empty()).then(|| (directory.clone(), plans)))

@@ -1,4 +1,4 @@
-//! Tries a check in fresh worktrees: at which isolation it passes, and whether it fails on broken code.
+//! Tries a check in fresh worktrees: at which isolation it passes, and whether it runs the code.
 
 use std::io::Read;
 use std::path::Path;
@@ -6,13 +6,16 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use leasehold::domain::notation::length_in_words;
-use leasehold::internal::{IsolatedTrial, cause_of_check, isolation_problem};
+use leasehold::internal::{
+    Exposed, Fault, IsolatedTrial, Proposal, SandboxStart, cause_of_check, isolation_problem,
+};
 use leasehold::types::Isolation;
 use regex_lite::Regex;
 use rustix::process::{Pid, Signal, kill_process_group};
 use tokio::signal::unix::{self, SignalKind};
 
 use super::plan::Plan;
+use super::proof::{Proof, Rank};
 use crate::cli::config::project::NAME;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -24,13 +27,15 @@ const SHOWN_LINES: usize = 30;
 const OUTPUT_PATIENCE: Duration = Duration::from_secs(2);
 const ADVICE: &str = "activate your environment, give another with --check, prepare the tree with --setup, list ignored files that it \
                       needs, such as .env, in .worktreeinclude, or accept it with --no-try";
-const BLIND: &str = "it may test a running server, an old build or an installed copy";
+const LEVELS: [Isolation; 4] =
+    [Isolation::Strict, Isolation::Full, Isolation::Files, Isolation::Off];
 
 pub(super) struct Trials<'a> {
     state_dir: &'a Path,
     directory: &'a Path,
     /// The only level to try.
     given: Option<Isolation>,
+    exposed: Exposed,
     stops: Vec<unix::Signal>,
 }
 
@@ -48,6 +53,48 @@ struct Miss {
     why: String,
     output: String,
     warnings: Vec<String>,
+    /// Whether it never ran, since its sandbox did not start.
+    is_of_sandbox: bool,
+}
+
+impl Miss {
+    fn of_sandbox(why: String) -> Miss {
+        Miss { why, is_of_sandbox: true, ..Miss::default() }
+    }
+
+    /// Why a level is not used, as a line.
+    fn step(&self, level: Isolation) -> Result<String, Failure> {
+        if self.is_of_sandbox {
+            return Ok(format!(
+                "  Here, {}. Then set `isolate` in the file.\n",
+                harmless(&self.why)
+            ));
+        }
+        let cause = cause_of_check(&self.output).map(|line| format!(": {}", harmless(line.trim())));
+        Ok(format!(
+            "  With `isolate = {}` it fails{}\n",
+            setting(level)?,
+            cause.unwrap_or_default()
+        ))
+    }
+}
+
+/// A command that has ended.
+struct Ended {
+    has_passed: bool,
+    /// Its end.
+    output: String,
+    warnings: Vec<String>,
+}
+
+#[derive(Clone, Copy)]
+enum Step<'a> {
+    Setup(&'a [String]),
+    Check(&'a [String]),
+}
+
+fn setting(level: Isolation) -> Result<String, Failure> {
+    Ok(serde_json::to_string(&level)?)
 }
 
 fn nothing_written(why: &str) -> Failure {
@@ -79,18 +126,21 @@ impl<'a> Trials<'a> {
         state_dir: &'a Path,
         directory: &'a Path,
         given: Option<Isolation>,
+        exposed: Exposed,
     ) -> Result<Trials<'a>, Failure> {
         let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
         let stops = kinds.into_iter().map(unix::signal).collect::<Result<_, _>>()?;
-        Ok(Trials { state_dir, directory, given, stops })
+        Ok(Trials { state_dir, directory, given, exposed, stops })
     }
 
-    /// Returns the first plan that passes and fails on broken code, or else the parts of one that do. It has its isolation.
+    /// Returns the best plan that passes, without its parts that pass on broken code. It has its isolation.
     pub async fn choose(&mut self, plans: Vec<Plan>) -> Result<(Plan, Option<Isolation>), Failure> {
-        let (mut best, mut problem): (Option<(Plan, _)>, _) = (None, None);
+        let mut best = None;
+        let mut rank = Rank::default();
+        let mut problem = None;
         for plan in &plans {
-            if best.as_ref().is_some_and(|(best, _)| best.parts.len() >= plan.parts.len()) {
-                break;
+            if Rank::best_of(plan) <= rank {
+                continue;
             }
             let kinds = if plan.is_given { String::new() } else { harmless(&plan.kinds()) + ". " };
             out::print(&format!(
@@ -99,25 +149,29 @@ impl<'a> Trials<'a> {
             ))?;
             let (mut pass, level) = match self.strictest(plan).await? {
                 Ok(found) => found,
-                Err(Miss { why, output, warnings }) => {
+                Err(Miss { why, output, warnings, .. }) => {
                     out::print(&format!("failed\n{}", last_lines(&output)))?;
                     warnings.iter().for_each(|warning| failure::warn(warning));
                     problem.get_or_insert(why);
                     continue;
                 }
             };
-            let proven = self.prove(plan, &mut pass.trial).await?;
-            let usable = if plan.is_given { plan.clone() } else { proven };
-            if usable.parts.len() > best.as_ref().map_or(0, |(best, _)| best.parts.len()) {
-                pass.warnings.iter().for_each(|warning| failure::warn(warning));
-                best = Some((usable, level));
+            let proofs = self.prove(plan, &mut pass.trial).await?;
+            if plan.is_given || Rank::of(&proofs) > rank {
+                rank = Rank::of(&proofs);
+                let parts = plan.parts.iter().zip(&proofs);
+                let usable = parts.filter(|(_, proof)| plan.is_given || proof.is_usable());
+                let usable = plan.only(usable.map(|(part, _)| part.clone()).collect());
+                best = Some((usable, level, pass.warnings));
             }
             problem.get_or_insert(
                 "the check passes on broken code: stop your server, or give another with --check"
                     .into(),
             );
         }
-        let (plan, level) = best.ok_or_else(|| nothing_written(&problem.unwrap_or_default()))?;
+        let (plan, level, warnings) =
+            best.ok_or_else(|| nothing_written(&problem.unwrap_or_default()))?;
+        warnings.iter().for_each(|warning| failure::warn(warning));
         let mut rest = plans[0].parts.clone();
         rest.retain(|part| {
             !plan.parts.iter().any(|it| {
@@ -135,42 +189,33 @@ impl<'a> Trials<'a> {
         &mut self,
         plan: &Plan,
     ) -> Result<Result<(Pass, Option<Isolation>), Miss>, Failure> {
-        let mut steps = String::new();
-        let levels = match (isolation_problem(self.given.unwrap_or(Isolation::Full)), self.given) {
-            (Some(why), Some(_)) => return Err(nothing_written(&why)),
-            (None, Some(level)) => vec![level],
-            (None, None) => vec![Isolation::Full, Isolation::Files, Isolation::Off],
-            (Some(why), None) => {
-                steps = format!("  Here, {why}. Then set `isolate = true` in the file.\n");
-                vec![Isolation::Off]
-            }
-        };
+        // Only the last step down matters, since a stricter level has the same obstacle.
+        let mut step = String::new();
         let mut last = Miss::default();
-        for mut level in levels {
+        for level in self.given.map_or(LEVELS.to_vec(), |level| vec![level]) {
             let mut pass = match self.attempt(plan, level).await? {
                 Ok(pass) => pass,
                 Err(miss) => {
-                    let reason = cause_of_check(&miss.output)
-                        .map(|line| format!(": {}", harmless(line.trim())));
-                    let setting = serde_json::to_string(&level)?;
-                    steps += &format!(
-                        "  With `isolate = {setting}` it fails{}\n",
-                        reason.unwrap_or_default()
-                    );
+                    step = miss.step(level)?;
                     last = miss;
                     continue;
                 }
             };
-            if level == Isolation::Full
+            if level.is_offline()
                 && self.given.is_none()
-                && self.needs_network(plan, &mut pass).await?
+                && self.skips_tests(plan, &mut pass).await?
             {
-                steps += "  With `isolate = true` it skips more tests.\n";
-                level = Isolation::Files;
+                step = format!("  With `isolate = {}` it skips more tests.\n", setting(level)?);
+                continue;
             }
             let (how, result) = match level {
-                Isolation::Full => (", isolated", ""),
+                Isolation::Strict => (", strictly isolated", ""),
+                Isolation::Full if self.given.is_some() => (", isolated", ""),
                 _ if self.given.is_some() => ("", ""),
+                Isolation::Full => (
+                    ", isolated",
+                    "  So it sees your home directory. For \"strict\", add what it needs to check_paths or check_env.\n",
+                ),
                 Isolation::Files => {
                     (", with isolated files", "  So it keeps the machine's network.\n")
                 }
@@ -180,30 +225,27 @@ impl<'a> Trials<'a> {
                 ),
             };
             out::print(&format!(
-                "passed in {}{how}\n{steps}{result}",
+                "passed in {}{how}\n{step}{result}",
                 length_in_words(pass.seconds.max(1.0))
             ))?;
             return Ok(Ok((pass, self.given.or((level != Isolation::Off).then_some(level)))));
         }
-        if self.given > Some(Isolation::Off) && !plan.is_of_file {
+        if self.given > Some(Isolation::Off) && !plan.is_of_file && !last.is_of_sandbox {
             last.why += "; without --isolate, weaker levels are tried too";
         }
         Ok(Err(last))
     }
 
-    /// Many suites skip the tests whose database they cannot reach, and pass. If this one does, its trial keeps the network.
-    async fn needs_network(&mut self, plan: &Plan, pass: &mut Pass) -> Result<bool, Failure> {
+    /// Many suites skip the tests whose database or data they cannot reach, and pass.
+    async fn skips_tests(&mut self, plan: &Plan, pass: &mut Pass) -> Result<bool, Failure> {
         if pass.skipped == 0 {
             return Ok(false);
         }
-        pass.trial.level = Isolation::Files;
-        let (has_passed, output) =
-            self.run(pass.trial.check(&plan.commands()?.1).map_err(no_tree)?.0).await?;
-        let needs_it = has_passed && skipped(&output) < pass.skipped;
-        if !needs_it {
-            pass.trial.level = Isolation::Full;
-        }
-        Ok(needs_it)
+        let level = std::mem::replace(&mut pass.trial.level, Isolation::Files);
+        let ended = self.run_in(&mut pass.trial, Step::Check(&plan.commands()?.1)).await?;
+        pass.trial.level = level;
+        let ended = ended.map_err(|why| nothing_written(&why))?;
+        Ok(ended.has_passed && skipped(&ended.output) < pass.skipped)
     }
 
     async fn attempt(
@@ -211,61 +253,123 @@ impl<'a> Trials<'a> {
         plan: &Plan,
         level: Isolation,
     ) -> Result<Result<Pass, Miss>, Failure> {
+        if let Some(why) = isolation_problem(level) {
+            return Ok(Err(Miss::of_sandbox(why)));
+        }
         let (setup, check) = plan.commands()?;
         let lines = [&*plan.setup().unwrap_or_default(), &*plan.check()].map(str::to_owned);
+        let commands = lines.each_ref().map(String::as_str);
+        let exposed = self.exposed.clone();
         let mut trial =
-            IsolatedTrial::new(self.state_dir, self.directory, [&lines[0], &lines[1]], level)
+            IsolatedTrial::new(self.state_dir, self.directory, commands, level, exposed)
                 .map_err(no_tree)?;
         let fails = |what: &str| match plan.is_of_file {
             true => format!("{what} fails on this host: install what it lacks, or change {NAME}"),
             false => format!("{what} fails on your last commit: {ADVICE}"),
         };
-        if let Some(setup) = setup
-            && let (false, output) = self.run(trial.setup(&setup).map_err(no_tree)?).await?
-        {
-            return Ok(Err(Miss { why: fails("the setup"), output, warnings: Vec::new() }));
+        if let Some(setup) = setup {
+            match self.run_in(&mut trial, Step::Setup(&setup)).await? {
+                Ok(Ended { has_passed: true, .. }) => {}
+                Ok(Ended { output, .. }) => {
+                    return Ok(Err(Miss { why: fails("the setup"), output, ..Miss::default() }));
+                }
+                Err(why) => return Ok(Err(Miss::of_sandbox(why))),
+            }
         }
-        let ((command, mut warnings), began) =
-            (trial.check(&check).map_err(no_tree)?, Instant::now());
-        let (has_passed, output) = self.run(command).await?;
-        let why = match has_passed {
-            _ if output.contains("\nRan 0 tests") => {
-                "the check found no tests: give another with --check".into()
-            }
-            true => {
-                let (seconds, skipped) = (began.elapsed().as_secs_f64(), skipped(&output));
-                warnings.extend(trial.leftovers().map(|names| {
-                    format!("the commands leave {names}, which agents would commit and conflict in; add that to .gitignore")
-                }));
-                return Ok(Ok(Pass { trial, seconds, skipped, warnings }));
-            }
-            false => fails("the check"),
+        let began = Instant::now();
+        let Ended { has_passed, output, mut warnings } =
+            match self.run_in(&mut trial, Step::Check(&check)).await? {
+                Ok(ended) => ended,
+                Err(why) => return Ok(Err(Miss::of_sandbox(why))),
+            };
+        let is_empty = output.contains("\nRan 0 tests");
+        let why = if is_empty {
+            "the check found no tests: give another with --check".into()
+        } else if has_passed {
+            let seconds = began.elapsed().as_secs_f64();
+            warnings.extend(trial.leftovers().map(|names| {
+                format!("the commands leave {names}, which agents would commit and conflict in; add that to .gitignore")
+            }));
+            return Ok(Ok(Pass { trial, seconds, skipped: skipped(&output), warnings }));
+        } else {
+            fails("the check")
         };
-        Ok(Err(Miss { why, output, warnings }))
+        Ok(Err(Miss { why, output, warnings, is_of_sandbox: false }))
     }
 
-    /// Breaks the code of each part, and returns the parts that notice. One without code has nothing to miss.
-    async fn prove(&mut self, plan: &Plan, trial: &mut IsolatedTrial) -> Result<Plan, Failure> {
-        let (mut proven, mut is_tried) = (Vec::new(), false);
+    /// Breaks the code of each part, and reports what its check notices.
+    async fn prove(
+        &mut self,
+        plan: &Plan,
+        trial: &mut IsolatedTrial,
+    ) -> Result<Vec<Proof>, Failure> {
+        let mut proofs = Vec::new();
         for part in &plan.parts {
             let alone = plan.only(vec![part.clone()]);
-            if let Some(file) = trial.break_code(part).map_err(no_tree)? {
-                is_tried = true;
-                if self.run(trial.check(&alone.commands()?.1).map_err(no_tree)?.0).await?.0 {
-                    failure::warn(&format!(
-                        "`{}` passes although {} is broken; {BLIND}",
-                        alone.check(),
-                        file.display()
-                    ));
-                    continue;
+            let proof = self.prove_part(part, &alone.commands()?.1, trial).await?;
+            proof.warning(&alone.check()).iter().for_each(|warning| failure::warn(warning));
+            proofs.push(proof);
+        }
+        if proofs.contains(&Proof::RunsCode) && proofs.iter().all(Proof::is_complete) {
+            out::print("It fails on broken code that still compiles, as it should.\n")?;
+        }
+        Ok(proofs)
+    }
+
+    async fn prove_part(
+        &mut self,
+        part: &Proposal,
+        check: &[String],
+        trial: &mut IsolatedTrial,
+    ) -> Result<Proof, Failure> {
+        // The file with the fault, and whether the check has passed.
+        let mut run_with = async |fault: Fault| {
+            let Some(file) = trial.break_code(part, fault).map_err(no_tree)? else {
+                return Ok(None);
+            };
+            let ended = self.run_in(trial, Step::Check(check)).await?;
+            Ok::<_, Failure>(Some((file, ended.map_err(|why| nothing_written(&why))?.has_passed)))
+        };
+        let unnoticed = match run_with(Fault::AtRunTime).await? {
+            Some((_, false)) => {
+                let is_proven = matches!(run_with(Fault::Harmless).await?, Some((_, true)));
+                return Ok(if is_proven { Proof::RunsCode } else { Proof::NotKnown });
+            }
+            Some((file, true)) => Some(file),
+            None => None,
+        };
+        Ok(match (run_with(Fault::Syntax).await?, unnoticed) {
+            (None, _) => Proof::NoCode,
+            (Some((file, true)), _) => Proof::Blind(file),
+            (Some((_, false)), Some(file)) => Proof::OnlyBuilds(file),
+            (Some((_, false)), None) => Proof::NotKnown,
+        })
+    }
+
+    /// Runs a command in the tree. The inner error says why its sandbox does not start, and what to do.
+    async fn run_in(
+        &mut self,
+        trial: &mut IsolatedTrial,
+        step: Step<'_>,
+    ) -> Result<Result<Ended, String>, Failure> {
+        loop {
+            let prepared = match step {
+                Step::Setup(argv) => trial.setup(argv).map(|command| (command, Vec::new())),
+                Step::Check(argv) => trial.check(argv),
+            };
+            let (command, warnings) = prepared.map_err(no_tree)?;
+            let (has_passed, output) = self.run(command).await?;
+            match trial.start_of_sandbox().map_err(no_tree)? {
+                SandboxStart::Started => return Ok(Ok(Ended { has_passed, output, warnings })),
+                SandboxStart::TryAgain => {}
+                _ => {
+                    return Ok(Err(format!(
+                        "isolation cannot start ({}), so the check never ran in it; make that path accessible to you, or remove it",
+                        output.trim()
+                    )));
                 }
             }
-            proven.push(part.clone());
         }
-        if is_tried && proven.len() == plan.parts.len() {
-            out::print("It fails on broken code, as it should.\n")?;
-        }
-        Ok(plan.only(proven))
     }
 
     /// Runs a command, then kills any processes it left running. Returns whether it succeeded, and its last output.

@@ -428,6 +428,7 @@ fn add_defaults(
         settings.options().network.is_some() || settings.access() != Some(Access::Edit)
     });
     file.isolate.take_if(|_| settings.options().isolate.is_some());
+    file.prove.take_if(|_| settings.options().prove.is_some() || settings.worktree.is_none());
     file.parallel_checks.take_if(|_| settings.options().parallel_checks.is_some());
     settings.permitted |= is_private && (file.check.is_some() || file.setup.is_some());
     Ok(file.apply(settings, SystemClock.now(), &TimeZone::UTC)?)

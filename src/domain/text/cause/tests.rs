@@ -172,3 +172,18 @@ fn the_cause_of_a_check_is_its_error_and_not_its_summary() {
         assert_eq!(cause_of_check(output).as_deref(), Some(expected));
     }
 }
+
+#[test]
+fn a_missed_threshold_of_coverage_is_told_from_a_failed_test() {
+    let missed = "errors.py 8 1 88%\nFAIL Required test coverage of 100% not reached.\n";
+    assert!(lacks_only_coverage(&format!("{missed}3 passed in 0.1s")));
+    assert!(!lacks_only_coverage(&format!("{missed}1 failed, 2 passed in 0.1s")));
+    assert!(!lacks_only_coverage("3 passed in 0.1s"));
+}
+
+#[test]
+fn an_old_test_is_quoted_by_its_error() {
+    let noise = "* xml is now application/xml\n".repeat(20);
+    let output = format!("  TypeError: f is not a function\n{noise}");
+    assert_eq!(failed_test(&output).as_deref(), Some("TypeError: f is not a function"));
+}

@@ -7,8 +7,12 @@ use std::path::PathBuf;
 
 /// The machine's counters of memory events, one `NAME COUNT` on each line.
 pub(crate) const MEMORY_EVENTS: &str = "/proc/vmstat";
+/// Where the kernel lists the processes.
+pub(crate) const PROCESSES: &str = "/proc";
 /// bubblewrap's option that gives a sandbox its own list of processes.
-pub(crate) const MOUNT_IN_SANDBOX: &[&str] = &["--proc", "/proc"];
+pub(crate) const MOUNT_IN_SANDBOX: &[&str] = &["--proc", PROCESSES];
+/// Where the kernel describes the hardware.
+pub(crate) const HARDWARE: &str = "/sys";
 
 /// Identifies this boot of the machine.
 pub(crate) fn boot_id() -> io::Result<String> {

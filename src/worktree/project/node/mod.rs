@@ -153,6 +153,10 @@ impl Ecosystem for Node {
         propose::propose(directory)
     }
 
+    fn alternatives(&self, directory: &Path) -> Vec<Proposal> {
+        propose::alternatives(directory)
+    }
+
     fn is_manifest(&self, file: &Path) -> bool {
         [MANIFEST, "pnpm-workspace.yaml"].contains(&files::name(file))
             || LOCKS.contains(&files::name(file))

@@ -50,3 +50,14 @@ pub(super) fn propose(directory: &Path) -> Option<Proposal> {
         ..proposal.installed_by(&format!("{tool} install{flags}"))
     })
 }
+
+/// The usual names of scripts that run tests, for a project whose `test` only builds or lints.
+pub(super) fn alternatives(directory: &Path) -> Vec<Proposal> {
+    const NAMES: [&str; 7] =
+        ["test:unit", "test-unit", "unit", "test:run", "test:ci", "jest", "mocha"];
+    let Some(usual) = propose(directory) else { return Vec::new() };
+    let manifest = files::json(&directory.join(MANIFEST));
+    let tool = usual.check.split(' ').next().unwrap_or_default();
+    let names = NAMES.into_iter().filter(|name| manifest["scripts"][name].is_string());
+    names.map(|name| Proposal { check: format!("{tool} run {name}"), ..usual.clone() }).collect()
+}

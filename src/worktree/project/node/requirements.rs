@@ -53,7 +53,7 @@ pub(super) fn missing(project: &Project, tree: &Listing) -> Vec<String> {
 
 /// Whether some manifest has dependencies, and none has an installation beside it.
 pub(super) fn is_bare(checkout: &Listing) -> bool {
-    let manifests = || checkout.named(MANIFEST).map(|file| checkout.root.join(file));
+    let manifests = || checkout.own(MANIFEST).map(|file| checkout.root.join(file));
     let is_installed =
         |file: PathBuf| [MODULES, ".pnp.cjs"].iter().any(|it| file.with_file_name(it).exists());
     !manifests().any(is_installed)
@@ -65,7 +65,7 @@ pub(super) fn outdated(checkout: &Listing) -> Vec<String> {
     let mut names = Vec::new();
     // Other manifests may belong to examples, which nobody installs.
     let roots = checkout
-        .named(MANIFEST)
+        .own(MANIFEST)
         .filter(|file| checkout.root.join(file).with_file_name(MODULES).is_dir());
     for root in roots.map(|file| files::parent(file)) {
         let lock = files::json(&checkout.root.join(root).join("package-lock.json"));
@@ -144,7 +144,7 @@ pub(in crate::worktree::project) fn unapplied<'a>(
 pub(super) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
     let (checkout, tree) = (&project.checkout, &work.tree);
     let [old, new] = [checkout, tree].map(|listing| {
-        Vec::from_iter(listing.named(MANIFEST).map(|file| files::json(&listing.root.join(file))))
+        Vec::from_iter(listing.own(MANIFEST).map(|file| files::json(&listing.root.join(file))))
     });
     let is_declared = |name: &str| {
         let lists = ["dependencies", "devDependencies", "peerDependencies", "optionalDependencies"];

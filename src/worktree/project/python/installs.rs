@@ -266,7 +266,7 @@ fn entry_points(project: &Project, env: &Environment) -> Vec<String> {
 
 /// Whether the tree has changed or removed an entry point that an environment still has.
 pub(in crate::worktree::project) fn has_stale_entry_points(project: &Project) -> bool {
-    project.checkout.named("pyproject.toml").any(|file| {
+    project.checkout.own("pyproject.toml").any(|file| {
         let [old, new] = [&project.checkout.root, &project.tree].map(|root| {
             let manifest = manifest(&root.join(file));
             let tables = ["project.scripts", "project.entry-points.*", "tool.poetry.scripts"];

@@ -248,6 +248,14 @@ impl Ecosystem for Python {
         Some(Proposal { is_workspace: true, ..propose::propose(directory)? })
     }
 
+    fn alternatives(&self, directory: &Path) -> Vec<Proposal> {
+        let usual = propose::propose(directory).map(|proposal| proposal.check);
+        propose::managed(directory)
+            .filter(|it| Some(&it.check) != usual.as_ref())
+            .into_iter()
+            .collect()
+    }
+
     fn is_manifest(&self, file: &Path) -> bool {
         requirements::is_manifest(file)
             || files::name(file).starts_with("requirements")

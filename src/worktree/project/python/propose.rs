@@ -17,28 +17,49 @@ const SIGNS: [&str; 9] = [
 ];
 const TOOLS: [(&str, &str); 4] =
     [("uv.lock", "uv"), ("poetry.lock", "poetry"), ("pdm.lock", "pdm"), ("Pipfile", "pipenv")];
-/// These install their own environments. Each has its file, its program and its test command.
-const MANAGERS: [(&str, &str, &str); 3] = [
-    ("tox.ini", "tox", "tox -e py"),
-    ("noxfile.py", "nox", "nox"),
-    ("hatch.toml", "hatch", "hatch test"),
+/// A file that configures a tool if it has this text.
+type Sign = (&'static str, &'static str);
+/// These install their own environments. Each has its program and its test command.
+const MANAGERS: [(&str, &str, &[Sign]); 3] = [
+    (
+        "tox",
+        "tox -e py",
+        &[
+            ("tox.ini", ""),
+            ("tox.toml", ""),
+            ("pyproject.toml", "[tool.tox"),
+            ("setup.cfg", "[tox:tox]"),
+        ],
+    ),
+    ("nox", "nox", &[("noxfile.py", "")]),
+    ("hatch", "hatch test", &[("hatch.toml", ""), ("pyproject.toml", "[tool.hatch.envs")]),
 ];
+
+fn of_tool(tool: &str, check: &str) -> Proposal {
+    Proposal::new(&format!("Python project ({tool})"), check, &["py"])
+}
+
+/// The command of the first of those that the project configures and the user has.
+pub(super) fn managed(directory: &Path) -> Option<Proposal> {
+    let configures =
+        |(file, sign): &Sign| directory.join(file).exists() && text(directory, file).contains(sign);
+    let (tool, check, _) = MANAGERS
+        .iter()
+        .find(|(tool, _, files)| files.iter().any(configures) && is_installed(tool, directory))?;
+    Some(of_tool(tool, check))
+}
 
 pub(super) fn propose(directory: &Path) -> Option<Proposal> {
     let has = |name: &str| directory.join(name).exists();
     SIGNS.into_iter().find(|name| has(name))?;
     let is_installed = |program: &str| is_installed(program, directory);
-    let of_tool = |tool: &str, check: &str| {
-        Proposal::new(&format!("Python project ({tool})"), check, &["py"])
-    };
     let tool = locked_by(directory, &TOOLS).filter(|tool| is_installed(tool));
     let venv = [".venv", "venv", "env"].into_iter().find(|name| has(&format!("{name}/pyvenv.cfg")));
     if tool.or(venv).is_none()
         && !is_installed("pytest")
-        && let Some((_, name, check)) =
-            MANAGERS.iter().find(|(file, name, _)| has(file) && is_installed(name))
+        && let Some(proposal) = managed(directory)
     {
-        return Some(of_tool(name, check));
+        return Some(proposal);
     }
     let has_pytest = SIGNS.iter().any(|name| text(directory, name).contains("pytest"))
         || venv.map_or_else(|| is_installed("pytest"), |venv| has(&format!("{venv}/bin/pytest")));

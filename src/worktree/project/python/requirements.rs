@@ -160,7 +160,7 @@ pub(super) fn outdated(project: &Project) -> Vec<String> {
 /// Whether the project has no virtual environment, although it has a lock file or the machine's Python lacks a requirement.
 pub(super) fn is_bare(project: &Project) -> bool {
     let locks = ["uv.lock", "poetry.lock", "pdm.lock", "Pipfile"];
-    let is_locked = locks.iter().any(|name| project.checkout.named(name).next().is_some());
+    let is_locked = locks.iter().any(|name| project.checkout.own(name).next().is_some());
     !project.pythons.iter().any(|env| env.is_venv)
         && (is_locked || !lacking(project, [project.here()].into_iter()).is_empty())
 }
@@ -183,7 +183,8 @@ fn lacking(project: &Project, packages: impl Iterator<Item = PathBuf>) -> Vec<St
 pub(super) fn missing(project: &Project) -> BTreeSet<String> {
     let mut missing = BTreeSet::new();
     let added = project.subdirectory.join("requirements.txt");
-    for file in project.checkout.tracked.iter().filter(|file| is_manifest(file)).chain([&added]) {
+    let is_own = |file: &&PathBuf| is_manifest(file) && project.checkout.is_own(file);
+    for file in project.checkout.tracked.iter().filter(is_own).chain([&added]) {
         let [old, new] =
             [&project.checkout.root, &project.tree].map(|root| requirements(&root.join(file)));
         missing.extend(
@@ -191,7 +192,7 @@ pub(super) fn missing(project: &Project) -> BTreeSet<String> {
         );
     }
     for file in
-        ["uv.lock", "poetry.lock", "pdm.lock"].iter().flat_map(|name| project.checkout.named(name))
+        ["uv.lock", "poetry.lock", "pdm.lock"].iter().flat_map(|name| project.checkout.own(name))
     {
         let [old, new] = [&project.checkout.root, &project.tree].map(|root| pins(&root.join(file)));
         // A lock file also has packages and versions for other platforms.
@@ -226,7 +227,7 @@ pub(super) fn has_new_packaging(project: &Project, command: &str) -> bool {
         "project.requires-python",
     ];
     let locked = ["project", "dependency-groups"].iter().filter(|_| is_locked);
-    project.checkout.named("pyproject.toml").any(|file| {
+    project.checkout.own("pyproject.toml").any(|file| {
         let paths = [&project.checkout.root, &project.tree].map(|root| root.join(file));
         let [old, new] = paths.each_ref().map(|path| manifest(path));
         let [old_lock, new_lock] = paths.map(|path| files::text(&path.with_file_name("uv.lock")));

@@ -16,7 +16,8 @@ const TOOLS: [&str; 4] = ["pytest-cov", "pytest-xdist", "pytest-timeout", "anyio
 /// The agent has removed these from the manifests, or installed them without a matching entry.
 pub(super) fn undeclared(project: &Project, work: &Work) -> BTreeSet<String> {
     let [old, new] = [&project.checkout, &work.tree].map(|listing| {
-        let manifests = listing.tracked.iter().filter(|file| is_manifest(file));
+        let manifests =
+            listing.tracked.iter().filter(|file| is_manifest(file) && listing.is_own(file));
         Vec::from_iter(manifests.flat_map(|file| requirements(&listing.root.join(file))))
     });
     let removed: BTreeSet<String> =
