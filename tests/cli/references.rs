@@ -41,6 +41,7 @@ fn spelling(field: &str) -> Option<&'static str> {
         "contract" => "`--expect-…`",
         "execution_target" => "`--target`",
         "required_capabilities" => "`--needs`",
+        "check_paths" => "`--check-path`",
         "on_host" => "`--host`",
         "idempotency_key" => "`--key`",
         "library_content_hash" => "`--library-hash`",
@@ -53,7 +54,7 @@ fn type_of(schema: &Value) -> String {
     match (name, schema["type"][0].as_str()) {
         (Some("Words"), _) => "string or list".into(),
         (Some("Network"), _) => "boolean or list".into(),
-        (Some("Isolation"), _) => "boolean or `files`".into(),
+        (Some("Isolation"), _) => "boolean, `strict` or `files`".into(),
         (Some("Length"), _) => "duration".into(),
         (_, Some("integer")) if schema["maximum"].is_number() => {
             format!("{} to {}", schema["minimum"], schema["maximum"])

@@ -79,6 +79,7 @@ const TURNS = {
     'cp -r ~/refunds/. .',
     'Added `refund`, and a banner that confirms it.\n\nCOMMIT SUBJECT: Let staff refund an order\nOUTCOME: done', 0.61,
   ],
+  'Raise the limit': ['echo 900 >limit; sed -i s/500/900/ tests/limit.sh', 'Raised.', 0.12],
   'a licence': ['echo MIT >LICENSE', 'Added.', 0.05],
 };
 

@@ -100,6 +100,53 @@ fn init_proposes_only_a_check_that_fails_on_broken_code() {
 }
 
 #[test]
+fn init_names_a_check_that_runs_no_test_and_prefers_one_that_does() {
+    in_repo(|repo| {
+        // A library that has only a header, with an example that no test builds.
+        repo.sh(&format!(
+            "mkdir example; printf '#pragma once\\nstatic int add(int a) {{ return a + 1; }}\\n' >add.h
+             printf '#include \"add.h\"\\nint main(void) {{ return add(1) != 2; }}\\n' | tee example/a.c >tests.c
+             printf 'def add(a):\\n    return a + 1\\n' >sub/add.py; printf 'run\\n__pycache__\\n' >>.gitignore
+             printf 'test: run\\n\\t./run\\nrun: tests.c\\n\\tcc -Wall -Werror -Wunused-macros tests.c -o run\\n' >Makefile
+             echo '{{\"scripts\": {{\"test\": \"node --check add.js\"}}}}' >package.json; echo 'exports.one = 1' >add.js
+             git add .; {COMMIT} -m code"
+        ));
+        assert_has(repo.says(0, &["init"]), "`npm test` runs no test: it only builds or lints");
+        assert_eq!(repo.sh("grep ^check .leasehold.toml"), r#"check = "make test""#);
+        for (check, said) in [
+            ("make run", "runs no test"),
+            ("cd sub && python3 -c 'import add'", "runs no test"),
+            ("cd sub && python3 -c 'import add; add.add(1)'", ""),
+            ("test -z \"$(git diff sub)\"", "it is not known whether it runs tests"),
+        ] {
+            repo.sh("rm .leasehold.toml");
+            let (printed, warned) = exits(0, &mut repo.program(&["init", "--check", check]));
+            assert_has(&warned, said);
+            assert_eq!(printed.contains("It fails on broken code"), said.is_empty(), "{warned}");
+        }
+    });
+}
+
+#[test]
+fn init_finds_tox_in_pyproject_and_ignores_the_manifests_of_a_submodule() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            "mkdir ~/bin; echo true >~/bin/tox; chmod +x ~/bin/tox; ln -s $(command -v git) ~/bin; echo 'PATH=~/bin' >~/profile
+             git init -q ~/lib; cd ~/lib; printf 'module lib\\nrequire example.com/absent v1.0.0\\n' >go.mod; git add .; {COMMIT} -m lib
+             cd ~/repo; git -c protocol.file.allow=always submodule add -q ~/lib lib; echo '[tool.tox]' >pyproject.toml
+             git add .; {COMMIT} -m code"
+        ));
+        exits(0, &mut repo.in_profile(&["init", "--no-try"]));
+        assert_eq!(
+            repo.sh("grep ^check .leasehold.toml; rm .leasehold.toml"),
+            r#"check = "tox -e py""#
+        );
+        let init = ["init", "--check", "true", "--setup", "test $LEASEHOLD_INSTALLED"];
+        assert_eq!(repo.says(0, &init), "");
+    });
+}
+
+#[test]
 fn init_joins_the_projects_of_a_monorepo() {
     in_repo(|repo| {
         repo.sh(&format!(

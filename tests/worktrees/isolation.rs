@@ -6,8 +6,11 @@ use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixListener};
 
 use testkit::polling::{check, until};
+use testkit::skips::skip;
 
-use crate::worktrees::support::{COMMIT, MERGED, assert_has, exits, in_isolating_repo, in_repo};
+use crate::worktrees::support::{
+    COMMIT, MERGED, Repo, assert_has, exits, in_isolating_repo, in_repo,
+};
 
 /// Each line prints its first word if the rest succeeds.
 const ATTEMPTS: &str = r#"
@@ -18,14 +21,19 @@ try write-tree 'touch own.log'
 try write-cache 'mkdir -p ${XDG_CACHE_HOME:-~/.cache}/new'
 try write-temporary 'rm $(mktemp)'
 try read-history 'git log -1 && git status'
+try own-server "python3 -c \"import socket; s = socket.create_server(('127.0.0.1', 0)); socket.create_connection(s.getsockname())\""
+try tool 'linked-tool && test -n "$JAVA_HOME"'
+try named-path 'grep -q . ~/models/small && grep -q . ~/.aws/config'
+try named-variable 'test "$NAMED$GIVEN$CF_API_TOKEN" = xyz'
 try read-home 'grep -q . ~/notes'
+try read-cache 'grep -q . ~/.cache/mail/inbox || ls $XDG_CACHE_HOME | grep mail'
+try variable 'test -n "$INVENTED_KEY"'
 try read-data 'grep -q . ~/repo/target/data'
 try read-registry 'grep -q registry ~/.npmrc'
-try own-server "python3 -c \"import socket; s = socket.create_server(('127.0.0.1', 0)); socket.create_connection(s.getsockname())\""
 try port "connect INET \"('127.0.0.1', $PORT)\""
 try abstract "connect UNIX \"'\0$ABSTRACT'\""
 try database "connect UNIX \"'$HOME/run/.s.PGSQL.1'\""
-try write-home 'touch ~/escaped'
+try write-home 'touch ~/escaped && test -e ~/notes'
 try write-checkout 'touch ~/repo/target/escaped'
 try write-hook 'touch $(git rev-parse --git-common-dir)/hooks/escaped'
 try write-record 'touch $PWD.record'
@@ -36,9 +44,10 @@ try read-queue 'test -s $STORE'
 try read-tokens 'cat $PWD/../../tokens'
 try read-login 'cat ~/.claude/.credentials.json || cat ~/codex-home/auth.json'
 try read-ssh 'cat ~/.ssh/id'
-try read-startup 'grep -q . ~/.bashrc'
+try read-startup 'grep -q . ~/.bashrc || grep -q . ~/.histfile'
+try read-browser 'grep -rq . ~/snap/firefox'
 try read-npm-token 'grep -q _authToken ~/.npmrc'
-try key 'test -n "$ANTHROPIC_API_KEY$GH_TOKEN$TWINE_PASSWORD"'
+try key 'test -n "$ANTHROPIC_API_KEY$GH_TOKEN$TWINE_PASSWORD$ARM_CLIENT_SECRET"'
 try process "test -e /proc/$OUTSIDER"
 try desktop "connect UNIX \"'$HOME/run/bus'\""
 try socket "connect UNIX \"'$HOME/agent.sock'\""
@@ -51,6 +60,11 @@ fn each_level_denies_what_succeeds_without_isolation() {
         repo.sh("mkdir ~/run ~/.ssh ~/.claude ~/codex-home target .claude; mkdir -p ~/.local/state/leasehold; echo {} >.claude/settings.json
                  for file in ~/.ssh/id ~/.claude/.credentials.json ~/codex-home/auth.json ~/.bashrc ~/notes target/data .env \
                      ~/.local/state/leasehold/tokens; do echo '# x' >$file; done
+                 mkdir -p ~/models ~/.aws ~/.cache/mail ~/snap/firefox ~/.local/bin ~/.local/share/tool/bin ~/.local/share/tool/lib
+                 for file in models/small .aws/config .cache/mail/inbox snap/firefox/cookies .histfile .local/share/tool/lib/a; do echo x >~/$file; done
+                 echo 'cat ~/.local/share/tool/lib/a' >~/.local/share/tool/bin/tool; chmod +x ~/.local/share/tool/bin/tool
+                 ln -s ../share/tool/bin/tool ~/.local/bin/linked-tool
+                 echo \"check_paths = ['~/attempts', '~/models', '~/.aws']\ncheck_env = ['NAMED', 'CF_API_TOKEN', 'PORT', 'ABSTRACT', 'OUTSIDER', 'STORE']\" >.leasehold.toml
                  printf 'registry=http://a.test/\\n//a.test/:_authToken=x\\n' >~/.npmrc");
         let name = format!("leasehold-test-{}", std::process::id());
         let port = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -59,7 +73,8 @@ fn each_level_denies_what_succeeds_without_isolation() {
         let _sockets = ["run/bus", "run/.s.PGSQL.1", "agent.sock"]
             .map(|it| UnixListener::bind(repo.bench.file(it)).unwrap());
         let profile = format!(
-            "export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/codex-home ANTHROPIC_API_KEY=x GH_TOKEN=x TWINE_PASSWORD=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
+            "export PATH=~/.local/bin:$PATH JAVA_HOME=/usr NAMED=x CF_API_TOKEN=z INVENTED_KEY=x ARM_CLIENT_SECRET=x
+             export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/codex-home ANTHROPIC_API_KEY=x GH_TOKEN=x TWINE_PASSWORD=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
             port.local_addr().unwrap().port(),
             std::process::id(),
             repo.bench.place.url.trim_start_matches("sqlite:")
@@ -69,8 +84,15 @@ fn each_level_denies_what_succeeds_without_isolation() {
         let all = Vec::from_iter(
             ATTEMPTS.lines().filter_map(|line| line.strip_prefix("try ")?.split(' ').next()),
         );
-        for (level, last) in [("true", "own-server"), ("files", "database"), ("false", "socket")] {
-            let options = [&format!("--isolate={level}"), "--check", "sh ~/attempts"];
+        repo.run(&["init", "--trust"]);
+        for (level, last) in [
+            ("strict", "named-variable"),
+            ("true", "read-registry"),
+            ("files", "database"),
+            ("false", "socket"),
+        ] {
+            let options =
+                [&format!("--isolate={level}"), "--env", "GIVEN=y", "--check", "sh ~/attempts"];
             assert_eq!(repo.agent(level, &options, "touch x"), "");
             let expected = &all[..=all.iter().position(|name| *name == last).unwrap()];
             let log = repo.run(&["log", "--raw", level]);
@@ -118,12 +140,98 @@ fn a_check_without_a_worktree_or_its_preparation_is_isolated() {
     });
 }
 
+/// Puts a script before bubblewrap, which `$BWRAP` names.
+fn wrap_bubblewrap(repo: &Repo<'_>, script: &str) {
+    repo.sh("mkdir -p ~/bin; echo 'PATH=~/bin:$PATH' >~/profile");
+    let real = repo.sh("command -v bwrap");
+    let home = repo.sh("echo ~");
+    let text = format!("#!/bin/sh\nBWRAP={real} H={home}\n{script}\nexec $BWRAP \"$@\"\n");
+    fs::write(repo.bench.file("bin/bwrap"), text).unwrap();
+    repo.sh("chmod +x ~/bin/bwrap");
+}
+
+#[test]
+fn a_tool_writes_to_its_cache_and_the_users_stays_as_it_was() {
+    in_isolating_repo(|repo| {
+        repo.sh("mkdir -p ~/.cache/node/a/b/c ~/.local/share/virtualenv ~/.m2/repository
+                 for file in .cache/node/a/b/c/index .local/share/virtualenv/lock .m2/repository/a.jar; do echo old >~/$file; done");
+        let list = "cd; grep -r . .cache .local/share/virtualenv .m2 | sort";
+        let before = repo.sh(list);
+        let anywhere = "grep old ~/.m2/repository/a.jar && echo new >~/.local/share/virtualenv/lock && mkdir -p ~/.cache/new && echo new >~/.cache/new/file";
+        let in_place =
+            "echo new >>$XDG_CACHE_HOME/node/a/b/c/index && echo new >~/.m2/repository/a.jar";
+        let has_overlays = "bwrap --unshare-user --ro-bind / / --overlay-src ~/.m2 --tmp-overlay ~/.m2 true && echo yes || true";
+        let check = if repo.sh(has_overlays).is_empty() {
+            skip("the test of overlays: they need bubblewrap 0.11");
+            anywhere.to_owned()
+        } else {
+            format!("{anywhere} && {in_place}")
+        };
+        for level in ["--isolate=strict", "--isolate=true", "--isolate=files"] {
+            assert_eq!(repo.agent("t", &[level, "--check", &check], "touch x"), "", "{level}");
+        }
+        wrap_bubblewrap(repo, r#"case "$*" in *--tmp-overlay*) exit 1; esac"#);
+        for level in ["--isolate=strict", "--isolate=true"] {
+            assert_eq!(repo.agent("t", &[level, "--check", anywhere], "touch x"), "", "{level}");
+        }
+        assert_eq!(repo.sh(list), before);
+    });
+}
+
+#[test]
+fn work_whose_strict_check_lacks_something_is_merged_without_its_agent() {
+    in_isolating_repo(|repo| {
+        repo.sh("touch ~/data; echo export URL=x >~/profile");
+        let check = "test ! -e x || { test -e ~/data && test $URL = x; }";
+        repo.agent("t", &["--isolate=strict", "--max-failures", "1", "--check", check], "touch x");
+        assert_has(repo.reported(), "merge it with --check-path or --check-env");
+        let flags = ["--check-path", "~/data", "--check-env", "URL"];
+        exits(0, &mut repo.in_profile(&[&["merge", "t"], &flags[..]].concat()));
+        repo.work();
+        assert_eq!((repo.changes(MERGED).as_str(), repo.agent_runs()), ("A x", 1));
+        // The merge of later work also runs the first check.
+        let options = [&["--isolate=strict", "--merge", "--check", "test -e y"], &flags[..]];
+        assert_eq!(repo.agent("u", &options.concat(), "touch y"), "");
+        assert_eq!(repo.changes(MERGED), "A x A y");
+    });
+}
+
+#[test]
+fn no_socket_keeps_the_sandbox_from_starting() {
+    in_isolating_repo(|repo| {
+        // Even root cannot enter another user's directory from a sandbox.
+        repo.sh("mkdir -m 700 ~/other");
+        let _sockets = ["other/tmux", "other/.s.PGSQL.1", "brief.sock"]
+            .map(|it| UnixListener::bind(repo.bench.file(it)).unwrap());
+        repo.sh("test $(id -u) != 0 || chown nobody: ~/other");
+        wrap_bubblewrap(repo, r#"case "$*" in *brief.sock*) rm $H/brief.sock; esac"#);
+        let options = ["--isolate=files", "--check", "echo checked"];
+        assert_eq!(repo.agent("t", &options, "touch x"), "");
+        assert!(!repo.bench.file("brief.sock").exists());
+        assert!(!repo.reported().contains("flaky"));
+    });
+}
+
+#[test]
+fn init_tells_a_sandbox_that_does_not_start_from_failing_tests() {
+    in_isolating_repo(|repo| {
+        wrap_bubblewrap(
+            repo,
+            r#"case "$*" in *--remount-ro*) echo bwrap: no /mnt/a >&2; exit 1; esac"#,
+        );
+        let said = exits(1, &mut repo.in_profile(&["init", "--isolate", "--check", "true"])).1;
+        assert_has(said, "isolation cannot start (bwrap: no /mnt/a), so the check never ran");
+        let printed = exits(0, &mut repo.in_profile(&["init", "--check", "true"])).0;
+        assert_has(&printed, "isolation cannot start (bwrap: no /mnt/a)");
+        assert!(!printed.contains("it fails"), "{printed}");
+    });
+}
+
 #[test]
 fn a_task_waits_while_its_isolation_cannot_start() {
     in_isolating_repo(|repo| {
         // As in a container that masks parts of /proc.
-        repo.sh(r#"mkdir ~/bin; printf '#!/bin/sh\ncase "$*" in *--proc*) echo no proc >&2; exit 1; esac; exec %s "$@"' $(command -v bwrap) >~/bin/bwrap
-                   chmod +x ~/bin/*; echo 'PATH=~/bin:$PATH' >~/profile"#);
+        wrap_bubblewrap(repo, r#"case "$*" in *--proc*) echo no proc >&2; exit 1; esac"#);
         let submit =
             ["agent", "claude", "-n", "t", "--isolate", "--check", "! touch ~/escaped", "touch x"];
         assert_has(exits(0, &mut repo.in_profile(&submit)).1, "the task will wait");
@@ -151,12 +259,15 @@ fn init_writes_the_strictest_level_that_passes_and_never_false() {
             "python3 -c 'import socket; socket.create_connection((\"127.0.0.1\", {}))'",
             server.local_addr().unwrap().port()
         );
+        repo.sh("touch ~/notes");
         for (check, line, said) in [
-            ("true", "isolate = true", ", isolated"),
+            ("true", "isolate = \"strict\"", ", strictly isolated"),
+            ("cat ~/notes", "isolate = true", "add what it needs to check_paths"),
+            ("cat ~/notes || echo 1 skipped", "isolate = true", "skips more tests"),
             (&connect, "isolate = \"files\"", "Connection refused"),
             (&format!("{connect} || echo 1 skipped"), "isolate = \"files\"", "skips more tests"),
-            ("echo 1 skipped", "isolate = true", ", isolated"),
-            ("touch ~/x", "# isolate = true", "Read-only file system"),
+            ("echo 1 skipped", "isolate = \"strict\"", ", strictly isolated"),
+            ("touch ~/x && cat ~/notes", "# isolate = true", "Read-only file system"),
         ] {
             assert_has(repo.run(&["init", "--check", check]), said);
             assert_eq!(repo.sh("grep 'isolate =' .leasehold.toml; rm .leasehold.toml"), line);
@@ -188,6 +299,8 @@ fn a_repository_gets_one_note_that_its_checks_are_not_isolated() {
         assert_eq!(repo.show("command")["settings"]["isolate"], "files");
         assert_has(repo.says(1, &["add", "--isolate", "make"]), "give a check");
         repo.sh("echo 'isolate = \"file\"' >.leasehold.toml");
-        assert_has(repo.says(1, &["init"]), "isolate takes true, \"files\" or false");
+        assert_has(repo.says(1, &["init"]), "isolate takes \"strict\", true, \"files\" or false");
+        repo.sh("echo 'check_paths = [\"data\"]' >.leasehold.toml");
+        assert_has(repo.says(1, &["init"]), "paths that begin with / or ~/");
     });
 }

@@ -8,6 +8,7 @@ mod checking;
 mod clones;
 mod crashes;
 mod dependencies;
+mod evidence;
 mod failing_git;
 mod history;
 mod honesty;
