@@ -37,7 +37,7 @@ class InitTest(PairTest):
     def test_init_prepares_the_box_and_writes_only_the_project_file_on_the_laptop(self):
         configuration = (APP / ".git/config").read_text()
         check = "test -f notes.txt && uname -n >>/home/bob/tried"
-        leasehold("init", "--remote", "box", "--check", check)
+        leasehold("init", "--remote", "box", "--isolate=false", "--check", check)
         [checkout] = checkouts()
         self.assertRegex(checkout, r"/app-\w+$")
         self.assertEqual(in_checkout("git rev-parse HEAD"), tip("HEAD"))

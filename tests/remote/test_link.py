@@ -258,7 +258,7 @@ class InitOutageTest(PairTest):
 
     def test_init_outlasts_an_outage_during_the_check(self):
         check = f"touch /home/bob/begun && {HOLD}"
-        init = Process("init", "--remote", "box", "--check", check)
+        init = Process("init", "--remote", "box", "--isolate=false", "--check", check)
         init.until((BOX.home / "begun").exists)
         self.link.cut()
         outlasted = time.monotonic() + GIVES_UP_WITHIN

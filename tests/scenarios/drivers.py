@@ -89,6 +89,7 @@ FLAG_NAMES = {
     "required_capabilities": "needs",
     "execution_target": "target",
     "library_content_hash": "library-hash",
+    "check_paths": "check-path",
 }
 
 
@@ -105,6 +106,8 @@ def flags(name: str, value: Any) -> list[str]:
             for file in value["files"]
         ]
         return files + ["--expect-no-leftovers"] * value.get("no_leftovers", False)
+    if value is False:
+        return [f"--no-{name}"]
     flag = f"--{FLAG_NAMES.get(name, name.replace('_', '-'))}"
     return [flag] if value is True else [f"{flag}={item}" for item in as_list(value)]
 

@@ -105,7 +105,7 @@ def tasks(
             "stack": Sample(True, {"stack": True, "merge": True, "squash": True}),
             "stop_unchanged": Sample(True, {"stop_unchanged": True}),
             "isolate": Sample("files", {"isolate": "files"}),
-            "check_paths": Sample(["~/data"], {"check_paths": ["~/data"]}),
+            "check_paths": Sample(["/srv/data"], {"check_paths": ["/srv/data"]}),
             "check_env": Sample(["DATABASE_URL"], {"check_env": ["DATABASE_URL"]}),
             "prove": Sample(False, {"prove": False}),
             "parallel_checks": Sample(3, {"parallel_checks": 3}),

@@ -51,7 +51,9 @@ fn each_kind_of_work_gets_its_experiments_and_no_others() {
         repo.with_tests();
         let real = format!("{FEATURE}; {}", new_test("self.assertEqual(calc.half(4), 1)"));
         let empty = format!("{FEATURE}; touch code; {}", new_test("pass"));
-        let leak = format!("{BUG}; echo 'import calc; calc.double = lambda x: 6' >tests/test_a.py");
+        let leak = format!(
+            "{BUG}; touch code; echo 'import calc; calc.double = lambda x: 6' >tests/test_a.py"
+        );
         let cannot_fail = "echo 'import os; os._exit(0)' >>calc.py";
         // The first of them also runs the check on the base, and the last that with the planted test.
         for (name, script, expected, runs, attention) in [
@@ -65,8 +67,8 @@ fn each_kind_of_work_gets_its_experiments_and_no_others() {
             (
                 "moved",
                 "touch code; mv tests/test_calc.py tests/test_b.py",
-                "pass none fails",
-                3,
+                "pass none not_known",
+                2,
                 "",
             ),
             ("exit", cannot_fail, "unchanged none passes", 3, "the check can no longer fail"),
