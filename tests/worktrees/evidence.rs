@@ -216,16 +216,16 @@ fn a_stop_or_a_kill_during_the_experiments_does_not_run_the_agent_again() {
 }
 
 #[test]
-fn it_is_on_for_lists_and_for_checks_without_a_network() {
+fn it_is_on_only_with_prove_or_strict_isolation() {
     in_isolating_repo(|repo| {
         let is_proven = |task: &str| !repo.evidence(task).is_null();
         for (file, options, expected) in [
             ("", &[][..], false),
             ("", &["--isolate=files"], false),
-            ("", &["--isolate"], true),
+            ("", &["--isolate"], false),
             ("isolate = 'strict'", &[], true),
             ("isolate = 'strict'", &["--no-prove"], false),
-            ("isolate = true\nprove = false", &[], false),
+            ("isolate = 'strict'\nprove = false", &[], false),
             ("prove = false", &["--prove"], true),
             ("prove = true", &[], true),
             ("prove = true", &["--in-place"], false),
@@ -239,8 +239,12 @@ fn it_is_on_for_lists_and_for_checks_without_a_network() {
         // `todo` starts a worker unless there is one.
         let _worker = repo.worker(&[]);
         repo.run(&["add", "--wait", "true"]);
-        repo.run(&["todo", "--agent", "claude", "--check", "test -e y", "--wait"]);
-        assert!(is_proven("todo.1"));
+        let todo = ["todo", "--agent", "claude", "--check", "test -e y", "--wait"];
+        repo.run(&todo);
+        assert!(!is_proven("todo.1"));
+        repo.sh("echo '* ; touch z' >>TODO.md");
+        repo.run(&[&todo[..], &["--prove"]].concat());
+        assert!(is_proven("todo.2"));
         assert_has(repo.says(1, &["add", "--prove", "true"]), "give a check and a worktree");
     });
 }

@@ -57,7 +57,7 @@ pub(crate) struct IsolationOptions {
     /// Find out what the tests prove, with up to three more runs of the check
     ///
     /// After the check has passed, it runs the old tests on the new code, the new tests on the old code, and a test that must
-    /// fail. This is the default for `todo`, and for an agent whose check has no network.
+    /// fail. This is the default for an agent with --isolate=strict.
     #[arg(long)]
     prove: bool,
     /// Do not run those experiments

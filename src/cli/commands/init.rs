@@ -173,7 +173,7 @@ impl Init {
              # Runs the check in a sandbox. \"strict\" shows it only the system, its worktree and your toolchains.\n\
              # true hides only the usual credentials, and \"files\" also leaves it the network.\n{isolate}\n\
              # check_paths = [\"~/datasets\"]\n# check_env = [\"DATABASE_URL\"]\n\n\
-             # Run a passed check up to three more times, to find out what the tests prove. On by default if it has no network.\n\
+             # Run a passed check up to three more times, to find out what the tests prove. On by default with \"strict\".\n\
              # prove = true\n\n\
              # What the agent's commands may reach: false, true, or hosts such as [\"pypi.org\"].\nnetwork = {network}\n\n\
              # Merge each result that passes into the branch leasehold-merged/BASE.\n# merge = true\n\n\

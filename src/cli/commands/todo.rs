@@ -5,9 +5,7 @@ use std::process::ExitCode;
 
 use clap::builder::Resettable;
 use clap::{Arg, Command};
-use jiff::tz::TimeZone;
 use leasehold::client::{Appended, ItemChange, ListedItem, NewBatch, TodoList};
-use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::spec::Seconds;
 use leasehold::domain::words::plural;
 use leasehold::internal::{git_command, preview_new_list};
@@ -38,7 +36,6 @@ use crate::cli::output::queued::{
 };
 use crate::cli::output::text::{Colour, paint};
 use crate::view::harmless::harmless;
-use crate::view::merges::has_check;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -118,13 +115,7 @@ impl Todo {
             needs: &self.needs,
             settings: &self.settings,
         };
-        let (url, mut task) = request.task_of(spec, true, store, state, options.dry_run)?;
-        // Only now is it known whether a flag or the project file has decided.
-        if task.settings.options().prove.is_none() && has_check(&task.settings) {
-            let mut default = Spec::default();
-            default.prove = Some(true);
-            default.apply(&mut task.settings, SystemClock.now(), &TimeZone::UTC)?;
-        }
+        let (url, task) = request.task_of(spec, true, store, state, options.dry_run)?;
         let is_own = task.settings.permitted;
         let check_agent = |_: &str, settings: &_| request.check_program(is_own, settings);
         let template = self.queueing.prepared(task);

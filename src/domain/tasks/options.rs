@@ -51,7 +51,7 @@ pub struct TaskOptions {
     pub check_paths: Vec<String>,
     /// The variables that an isolated check gets besides those of its level.
     pub check_env: Vec<String>,
-    /// Whether further runs of a passed check find out what its tests prove. Absent means yes, if an agent's check has no network.
+    /// Whether further runs of a passed check find out what its tests prove. Absent means yes for an agent with strict isolation.
     pub prove: Option<bool>,
     /// How many checks of agents may use the machine's network at once in this repository. Absent means 1.
     pub parallel_checks: Option<u32>,

@@ -388,9 +388,10 @@ impl TaskSettings {
         self.options().isolate.unwrap_or_default()
     }
 
-    /// Whether experiments follow a passed check. Without a network they can affect nothing else, so they are the default.
+    /// Whether experiments follow a passed check. They are the default only for an editing agent with strict isolation.
     pub(crate) fn proves(&self) -> bool {
-        let is_default = self.access() >= Some(Access::Edit) && self.isolation().is_offline();
+        let is_default =
+            self.access() >= Some(Access::Edit) && self.isolation() == Isolation::Strict;
         self.worktree.is_some()
             && self.check_line().is_some()
             && self.options().prove.unwrap_or(is_default)

@@ -130,7 +130,7 @@ pub struct Spec {
     pub check_paths: Option<Words>,
     /// The names of further variables that an isolated check gets. An edit adds to them.
     pub check_env: Option<Words>,
-    /// Find out what the tests prove, with up to three more runs of a check that has passed. By default only for an agent's check without a network.
+    /// Find out what the tests prove, with up to three more runs of a check that has passed. By default only for an agent with strict isolation.
     pub prove: Option<bool>,
     /// How many checks of agents may use the machine's network at once in this repository. The default is 1.
     #[schemars(range(min = 1, max = 100))]
