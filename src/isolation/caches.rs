@@ -15,10 +15,10 @@ const IN_HOME: &[&str] = &[
     ".local/share/pnpm", ".local/share/uv", ".local/share/virtualenv", ".m2", ".npm", ".nuget/packages", ".pub-cache", ".rustup",
     ".sbt", ".stack", ".yarn", "go/pkg",
 ];
-/// The strict level shows only these parts of those.
+/// The strict level shows only these subdirectories of `.m2`, `.gradle` and `.ivy2`.
 const PARTS: [&str; 5] =
     [".m2/repository", ".m2/wrapper", ".gradle/caches", ".gradle/wrapper", ".ivy2/cache"];
-/// Their tools write to the files that are there, and can fill them again without a network.
+/// Without overlays these caches start empty: their tools change existing files, and can rebuild them offline.
 const DISPOSABLE: [&str; 3] = ["virtualenv", ".ccache", "ccache"];
 /// Many tools create a directory in these at their first start. Each has its variable and its default in the home directory.
 const OWN: [(&str, &str); 2] = [("XDG_CONFIG_HOME", ".config"), ("XDG_CACHE_HOME", ".cache")];
@@ -47,7 +47,7 @@ fn visible_caches(mounts: &Mounts, view: &View, variables: &Variables) -> Vec<Pa
     paths.extend(
         home.iter().flat_map(|home| IN_HOME.iter().chain(&PARTS).map(|name| home.join(name))),
     );
-    // The same for `~/.cache`.
+    // The strict level also hides `~/.cache`, and shows only the caches of known tools in it.
     let parts = paths.iter().filter(|path| !mounts.is_visible(path));
     let parts = Vec::from_iter(parts.flat_map(|path| TOOL_CACHES.iter().map(|it| path.join(it))));
     let mut caches = Vec::from_iter(paths.iter().chain(&parts).filter_map(|path| resolved(path)));

@@ -36,7 +36,7 @@ const NAMESPACES: [&str; 5] =
     ["--unshare-user", "--unshare-pid", "--unshare-ipc", "--cap-drop", "ALL"];
 /// The sandbox writes to this file before it runs the command.
 const STARTED: &str = "/tmp/.leasehold/started";
-/// A path can vanish between our look at it and its mount. Each further try needs one more such accident to fail.
+/// The sandbox fails to start if a path vanishes just before it is mounted, so the start is retried.
 const MAX_TRIES: u32 = 8;
 
 /// What isolation depends on, on the machine that runs the task.
@@ -152,7 +152,7 @@ impl Bubblewrap {
         }
     }
 
-    /// That needs bubblewrap 0.11, and a directory without mounts in it.
+    /// An overlay needs bubblewrap 0.11, and a directory without mounts in it.
     fn can_overlay(&self, directories: &[PathBuf]) -> bool {
         let mut mounts = Mounts::of_machine(self.has_proc);
         directories.iter().for_each(|directory| mounts.put(directory, Mount::Overlay));

@@ -112,7 +112,7 @@ fn censor(
     file: &Path,
     without_secrets: impl Fn(&str) -> String,
 ) -> io::Result<Option<OwnedFile>> {
-    // The command cannot read it either.
+    // If we cannot read the file, neither can the command.
     let Ok(bytes) = fs::read(file) else { return Ok(None) };
     let text = String::from_utf8_lossy(&bytes);
     let rest = without_secrets(&text);

@@ -31,7 +31,7 @@ impl Runner {
         let _ = task_dir().map(|directory| directory.note_unchecked(&work));
     }
 
-    /// If the task is retried after this attempt, its agent has something to mend.
+    /// Deletes the note, so that a retry after this attempt runs the agent again.
     pub(super) fn forget_proof(&self) {
         if let Some(Err(error)) = task_dir().map(|directory| directory.forget_unchecked()) {
             say(&format!("cannot note the end of the experiments: {error}"));

@@ -1,6 +1,6 @@
 //! Runs a passed check again in fresh trees, to find out [what its tests prove](crate::domain::work::evidence).
 //!
-//! Nothing here can fail the task. Only a stop ends it early, and the next attempt then comes back here without its agent.
+//! Nothing here can fail the task. If the worker stops, the next attempt resumes the experiments without rerunning the agent.
 
 use std::fs;
 use std::io::Write;
@@ -25,7 +25,7 @@ use crate::worktree::{Experiments, Needs, PLANTED_MESSAGE, Tree};
 
 const KEPT_LINES: usize = 30;
 const MAX_LINE: usize = 200;
-/// If this many attempts were lost during the experiments, those may be what kills them.
+/// After this many attempts have died during the experiments, skip them: they may be the cause.
 const MAX_LOST_PROOFS: u32 = 2;
 
 /// Runs one check on the files of each experiment.
@@ -35,7 +35,7 @@ struct Laboratory<'a> {
     experiments: &'a Experiments,
     needs: &'a Needs,
     check: &'a ScriptCheck,
-    /// The doubts about the work's own check.
+    /// The warnings of the work's own check. An experiment that adds another is inconclusive.
     doubts: &'a [String],
 }
 
@@ -63,7 +63,7 @@ impl Runner {
         let evidence = match found {
             Ok(evidence) => evidence,
             Err(Unready::Stopped(end)) => {
-                // A stop is not the fault of the experiments.
+                // A shutdown does not count towards `MAX_LOST_PROOFS`.
                 self.begun_proofs = 1;
                 return Err(end);
             }
@@ -111,7 +111,7 @@ impl Runner {
         Ok(conclude(experiments.touched, trials, *diagnosis == Some(Diagnosis::Flaky)))
     }
 
-    /// The line counts as output of the check, in which nobody looks for the task's results.
+    /// Prints a line and counts it as output of the check, so that it is not searched for the task's results.
     fn say_after_check(&mut self, words: &str) {
         say(words);
         if self.script.has_results {
@@ -121,7 +121,7 @@ impl Runner {
 }
 
 impl Laboratory<'_> {
-    /// At most three runs have files of the work.
+    /// Runs the check up to three times on the work's files, and up to twice on the base.
     fn trials(&mut self) -> Result<Trials, Unready> {
         let experiments = self.experiments;
         let mut trials = Trials::default();
@@ -143,7 +143,7 @@ impl Laboratory<'_> {
         Ok(trials)
     }
 
-    /// What the check does on a tree object. Tasks with the same base share those runs, and one that was stopped repeats none.
+    /// Runs the check on a tree object, unless the result is cached. Other tasks and later attempts share the cache.
     fn trial(&mut self, files: &str) -> Result<Trial, Unready> {
         let key = format!("files {files} {}", self.check.of.place.rules.sets_ci);
         let Some(path) = self.runner.base_file(self.twin, self.check, &key) else {
@@ -155,7 +155,7 @@ impl Laboratory<'_> {
         }
         let trial = self.run(files)?;
         if let Some(mut file) = lock.filter(|_| !matches!(trial, Trial::Inconclusive(_))) {
-            // Without the note, the next task runs the check again.
+            // If this write fails, the next task runs the check again.
             let _ = file.set_len(0).and_then(|()| file.write_all(&serde_json::to_vec(&trial)?));
             remove_old_results(&path);
         }
@@ -196,7 +196,7 @@ fn read_failure(outputs: &[Vec<u8>], tree: &Path) -> Trial {
     if lacks_only_coverage(&output) {
         return Trial::Inconclusive(Uncertainty::Coverage);
     }
-    // The tree is gone by the time anybody reads this.
+    // Make the paths relative, since this temporary worktree is deleted after the experiments.
     let output = output.replace(&format!("{}/", tree.display()), "");
     let short = |line: &str| storable(&cut(&masked(last_redraw(line).trim_end()), MAX_LINE));
     let cause = failed_test(&output);
@@ -212,7 +212,7 @@ fn read_failure(outputs: &[Vec<u8>], tree: &Path) -> Trial {
     })
 }
 
-/// A failure may be that of a database or a registry, which the user is likely to mend soon.
+/// Reads a cached result. A failure expires sooner, since an outage of a database or a registry may have caused it.
 fn remembered(file: &Path) -> Option<Trial> {
     let trial = serde_json::from_slice(&fs::read(file).ok()?).ok()?;
     let may_be_outage = matches!(&trial, Trial::Failed(failure) if !failure.shows_planted_test);

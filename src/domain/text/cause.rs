@@ -137,9 +137,10 @@ pub(crate) fn lacks_only_coverage(output: &str) -> bool {
         "Coverage checks have not been met",
     ];
     let words = Vec::from_iter(output.split_whitespace());
+    let is_positive_number = |word: &str| matches!(word.parse::<u32>(), Ok(1..));
     // Such as `2 failed,` or `1 error`.
     let counts_failures = words.windows(2).any(|pair| {
-        pair[0].parse::<u32>().is_ok_and(|count| count > 0)
+        is_positive_number(pair[0])
             && ["failed", "failing", "error", "errors"].contains(&pair[1].trim_end_matches(','))
     });
     let names_failure = output.lines().map(str::trim).any(|line| {

@@ -152,7 +152,7 @@ impl Touched {
         !self.old_tests.is_empty() || self.has_code && !self.new_files.is_empty()
     }
 
-    /// Otherwise the new tests on the old code are the work itself.
+    /// Whether it changes both tests and code. If not, running its tests on the old code shows nothing.
     pub fn has_tests_for_code(&self) -> bool {
         self.has_new_tests && self.has_code
     }
@@ -198,7 +198,7 @@ impl Trials {
 pub(crate) fn conclude(mut touched: Touched, trials: Trials, is_flaky: bool) -> TestEvidence {
     let has_shared = !touched.shared_files.is_empty();
     let has_failed = matches!(trials.old_tests, Some(Trial::Failed(_)));
-    // A check may need a new file, as when it names that. The base then fails too.
+    // Blame the new files only if the base passes: a check that names one of them also fails without it.
     if touched.old_tests.is_empty() && has_failed && trials.base == Some(Trial::Passed) {
         touched.old_tests = touched.new_files.clone();
     }

@@ -16,7 +16,7 @@ const SOURCES: &[&str] = &[
     "py", "js", "mjs", "cjs", "jsx", "ts", "tsx", "rs", "go", "c", "cc", "cpp", "h", "hpp", "java", "kt", "cs", "rb", "php", "swift", "ex",
     "zig", "sh",
 ];
-/// A check that fails only without these has not looked at the code.
+/// These files get no fault: a check that notices one there may still run none of the project's code.
 const OF_TOOLS: [&str; 6] =
     ["setup.py", "manage.py", "noxfile.py", "build.rs", "gulpfile.js", "Gruntfile.js"];
 /// The same for the files in these directories, unless the project has no others.

@@ -82,7 +82,7 @@ impl Miss {
 /// A command that has ended.
 struct Ended {
     has_passed: bool,
-    /// Its end.
+    /// The end of its output.
     output: String,
     warnings: Vec<String>,
 }
