@@ -1,5 +1,6 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
+pub use crate::client::accounts::AccountMove;
 pub use crate::client::batches::{
     Comparison, Configuration, Configurations, Statistic, changed_rows, open_failures,
     preview_new_list,
@@ -8,6 +9,7 @@ pub use crate::client::billing::{billing_warning, missing_login, overridden_logi
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::pacer::Pacer;
 pub use crate::client::quotas::set_use_reserve;
+pub use crate::client::reply::start_new_session;
 pub use crate::client::resources::size_warnings;
 pub use crate::client::retry::base::take_in_base;
 pub use crate::client::review::{
@@ -88,4 +90,9 @@ pub const MERGED_PREFIX: &str = crate::domain::merge::MERGED_PREFIX;
 /// Whether experiments follow the passed check of a task with these settings.
 pub fn proves(settings: &crate::types::TaskSettings) -> bool {
     settings.proves()
+}
+
+/// Whether this task is a reply that has found its agent's session gone.
+pub fn has_lost_session(task: &crate::store::Run) -> bool {
+    task.grounds().is_session_lost
 }

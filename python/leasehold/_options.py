@@ -57,6 +57,7 @@ class _Replaceable(TypedDict, total=False):
 
 class ReplyFields(_Replaceable, total=False):
     update_base: bool | None
+    new_session: bool | None
 
 
 # `as` is a keyword.

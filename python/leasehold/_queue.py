@@ -380,7 +380,7 @@ class Queue:
         """Queues a follow-up in the session of an agent's task, and returns the new task.
 
         ``options`` can replace its ``check``, ``setup``, ``network`` and ``merge``. ``update_base`` first merges the new
-        commits of the base branch.
+        commits of the base branch. ``new_session`` continues in a new session, which is told the conversation so far.
         """
         body = encode({"text": text, "env": dict(env or {}), **options})
         return cast(Task, self._ask("POST", f"{_path(task)}/reply", body, _new_key(key)))

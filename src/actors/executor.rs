@@ -10,6 +10,7 @@ mod clones;
 mod exit_record;
 mod host;
 mod merges;
+mod models;
 mod outage;
 pub(super) mod outcome;
 mod output;

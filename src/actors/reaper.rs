@@ -24,8 +24,9 @@ use crate::domain::run::Attempt;
 use crate::domain::status::Status;
 use crate::environment::cleanup;
 use crate::store::ops::{
-    Counted, Due, ExpiredLease, Reap as ReapOne, WakeTask, WorkerReport, all_expired_leases,
-    due_tasks, glance, list_reports, next_due, untrue_leases,
+    Counted, Due, ExpiredLease, Reap as ReapOne, WakeForProbes, WakeTask, WorkerReport,
+    all_expired_leases, due_tasks, glance, has_parked_probes, list_reports, next_due,
+    untrue_leases,
 };
 use crate::store::{Lane, StoreError};
 use schedules::fire_due;
@@ -132,7 +133,12 @@ impl Pass {
             info!(wanted, "the concurrency was changed");
         }
         let seen = seen.without_unused_limits();
-        let quiet = seen.quiet_until(look.wall);
+        let mut quiet = seen.quiet_until(look.wall);
+        let now = services.clock.now();
+        if seen.is_probe_due(now) && services.reader.read(has_parked_probes(now)).await? {
+            services.writer.write(WakeForProbes { now }, Lane::Second).await?;
+            quiet = None;
+        }
         // A claim pass reports a wrong clock.
         let is_empty =
             seen.is_empty() && (look.wall - services.clock.now()).abs() <= services.times.margin;

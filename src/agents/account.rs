@@ -16,6 +16,8 @@ use crate::domain::quota::WeeklyUsage;
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(crate) struct AccountState {
     pub weekly_usage: Option<WeeklyUsage>,
+    /// That of the attempt's model, if it has a weekly quota of its own.
+    pub model_usage: Option<WeeklyUsage>,
     pub payer: Option<Payer>,
     /// When a quota that is used up resets, in Unix seconds.
     pub exhausted_until: Option<f64>,

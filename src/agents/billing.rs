@@ -30,6 +30,8 @@ pub(crate) struct Bill {
     pub causes: Vec<(Payer, Source)>,
     /// Whether the user is logged in with a subscription.
     pub has_login: bool,
+    /// Whether the agent may have a login or a key in the system's keyring, which only it can read.
+    pub uses_keyring: bool,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -67,9 +69,14 @@ impl Agent {
 }
 
 impl Bill {
-    pub fn payer(&self) -> Option<Payer> {
-        let billed = self.causes.first().map(|(payer, _)| *payer);
-        billed.or(self.has_login.then_some(Payer::Subscription))
+    /// Who is billed. A login alone does not show that its subscription pays: only a quota that the agent reports does.
+    pub fn billed_to(&self) -> Option<Payer> {
+        self.causes.first().map(|(payer, _)| *payer)
+    }
+
+    /// Whether the agent certainly has neither a login nor a key.
+    pub fn lacks_credentials(&self) -> bool {
+        self.causes.is_empty() && !self.has_login && !self.uses_keyring
     }
 
     /// Such as `billed to an API key (ANTHROPIC_API_KEY)`. Absent unless it is billed.
@@ -127,15 +134,22 @@ fn read_json(file: &Path) -> Value {
     bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
 }
 
+fn read_toml(file: &Path) -> toml::Table {
+    let text = file.is_file().then(|| std::fs::read_to_string(file).ok()).flatten();
+    text.and_then(|text| text.parse().ok()).unwrap_or_default()
+}
+
 fn is_on(value: &str) -> bool {
     ["1", "true", "yes", "on"].contains(&value.trim().to_ascii_lowercase().as_str())
 }
 
 pub(super) fn claude(start: &Start<'_>) -> Bill {
-    const VARIABLES: [(&str, Payer); 5] = [
+    const VARIABLES: [(&str, Payer); 7] = [
         ("CLAUDE_CODE_USE_BEDROCK", Payer::Cloud),
         ("CLAUDE_CODE_USE_VERTEX", Payer::Cloud),
         ("CLAUDE_CODE_USE_FOUNDRY", Payer::Cloud),
+        ("CLAUDE_CODE_USE_MANTLE", Payer::Cloud),
+        ("CLAUDE_CODE_USE_ANTHROPIC_AWS", Payer::Cloud),
         ("ANTHROPIC_AUTH_TOKEN", Payer::Key),
         ("ANTHROPIC_API_KEY", Payer::Key),
     ];
@@ -169,16 +183,23 @@ pub(super) fn claude(start: &Start<'_>) -> Bill {
     let helper = setting("apiKeyHelper", "/apiKeyHelper").filter(|(line, _)| !line.is_empty());
     let helper = helper.map(|(_, source)| (Payer::Key, source));
     let login = here.claude_home.as_ref().map(|home| read_json(&home.join(".credentials.json")));
+    let has_token = start.variable("CLAUDE_CODE_OAUTH_TOKEN").is_some();
+    // The profile of a Console account overrides the stored login, but not a subscription's token.
+    let profile = cause(("ANTHROPIC_PROFILE", Payer::Key)).filter(|_| !has_token);
     Bill {
-        causes: VARIABLES.into_iter().filter_map(cause).chain(helper).collect(),
-        has_login: start.variable("CLAUDE_CODE_OAUTH_TOKEN").is_some()
-            || login.is_some_and(|login| login["claudeAiOauth"].is_object()),
+        causes: VARIABLES.into_iter().filter_map(cause).chain(helper).chain(profile).collect(),
+        has_login: has_token || login.is_some_and(|login| login["claudeAiOauth"].is_object()),
+        uses_keyring: false,
     }
 }
 
 /// `codex exec` prefers `CODEX_API_KEY` to its stored login. `OPENAI_API_KEY` counts only once `codex login` has stored it.
 pub(super) fn codex(start: &Start<'_>) -> Bill {
-    let file = codex_home(start.variables, start.directory).map(|home| home.join("auth.json"));
+    let home = codex_home(start.variables, start.directory);
+    let config = home.as_ref().map(|home| read_toml(&home.join("config.toml"))).unwrap_or_default();
+    let store = config.get("cli_auth_credentials_store").and_then(toml::Value::as_str);
+    // With `auto`, Codex deletes the file when it uses the keyring. With `keyring`, it ignores an old one.
+    let file = home.filter(|_| store != Some("keyring")).map(|home| home.join("auth.json"));
     let stored = file.as_deref().map(read_json).unwrap_or_default();
     let is_key = match stored["auth_mode"].as_str() {
         Some(mode) => mode == "apikey",
@@ -191,6 +212,7 @@ pub(super) fn codex(start: &Start<'_>) -> Bill {
     Bill {
         causes: sources.into_iter().flatten().map(|source| (Payer::Key, source)).collect(),
         has_login: !is_key && stored["tokens"].is_object(),
+        uses_keyring: matches!(store, Some("keyring" | "auto")),
     }
 }
 
@@ -207,7 +229,11 @@ pub(super) fn gemini(start: &Start<'_>) -> Bill {
         None => variable("GOOGLE_GENAI_USE_VERTEXAI", Payer::Cloud)
             .or_else(|| variable("GEMINI_API_KEY", Payer::Key)),
     };
-    Bill { causes: Vec::from_iter(cause), has_login: selected == Some("oauth-personal") }
+    Bill {
+        causes: Vec::from_iter(cause),
+        has_login: selected == Some("oauth-personal"),
+        uses_keyring: false,
+    }
 }
 
 #[cfg(test)]
@@ -216,7 +242,7 @@ mod tests {
 
     #[test]
     fn the_payer_follows_the_order_of_each_agent() {
-        use Payer::{Cloud, Key, Subscription};
+        use Payer::{Cloud, Key};
         const CLAUDE: &str = r#".claude/.credentials.json {"claudeAiOauth":{}}"#;
         const CODEX: &str = r#".codex/auth.json {"OPENAI_API_KEY":null,"tokens":{}}"#;
         const BLANK: &str = r#".claude/settings.json {"env":{"ANTHROPIC_API_KEY":""}}"#;
@@ -225,15 +251,17 @@ mod tests {
         for (agent, variable, file, payer, has_login) in [
             ("claude", "A=1", "x {}", None, false),
             ("claude", "ANTHROPIC_API_KEY=k", CLAUDE, Some(Key), true),
-            ("claude", "ANTHROPIC_API_KEY=", CLAUDE, Some(Subscription), true),
+            ("claude", "ANTHROPIC_API_KEY=", CLAUDE, None, true),
             ("claude", "ANTHROPIC_API_KEY=k", BLANK, None, false),
             ("claude", "CLAUDE_CODE_USE_BEDROCK=1", CLAUDE, Some(Cloud), true),
-            ("claude", "CLAUDE_CODE_USE_BEDROCK=0", CLAUDE, Some(Subscription), true),
+            ("claude", "CLAUDE_CODE_USE_MANTLE=1", CLAUDE, Some(Cloud), true),
+            ("claude", "ANTHROPIC_PROFILE=work", CLAUDE, Some(Key), true),
+            ("claude", "CLAUDE_CODE_USE_BEDROCK=0", CLAUDE, None, true),
             ("claude", "A=1", r#".claude/settings.json {"apiKeyHelper":"x"}"#, Some(Key), false),
-            ("codex", "OPENAI_API_KEY=k", CODEX, Some(Subscription), true),
+            ("codex", "OPENAI_API_KEY=k", CODEX, None, true),
             ("codex", "CODEX_API_KEY=k", CODEX, Some(Key), true),
             ("codex", "A=1", r#".codex/auth.json {"auth_mode":"apikey"}"#, Some(Key), false),
-            ("gemini", "GEMINI_API_KEY=k", GEMINI, Some(Subscription), true),
+            ("gemini", "GEMINI_API_KEY=k", GEMINI, None, true),
             ("gemini", "GEMINI_API_KEY=k", "x {}", Some(Key), false),
         ] {
             let home = tempfile::tempdir().unwrap();
@@ -246,8 +274,19 @@ mod tests {
             let settings =
                 TaskSettings { cwd: home.path().to_str().map(Into::into), ..Default::default() };
             let bill = Agent::named(agent).unwrap().bill(&variables.into(), &settings, &|_| None);
-            assert_eq!((bill.payer(), bill.has_login), (payer, has_login), "{variable} {file}");
+            assert_eq!((bill.billed_to(), bill.has_login), (payer, has_login), "{variable} {file}");
         }
+    }
+
+    #[test]
+    fn a_login_of_codex_in_the_keyring_is_unknown_and_outranks_an_old_file() {
+        let home = tempfile::tempdir().unwrap();
+        std::fs::write(home.path().join("auth.json"), r#"{"auth_mode":"apikey"}"#).unwrap();
+        let config = "cli_auth_credentials_store = 'keyring'";
+        std::fs::write(home.path().join("config.toml"), config).unwrap();
+        let variables = [("CODEX_HOME".into(), home.path().into())].into();
+        let bill = Agent::named("codex").unwrap().bill(&variables, &Default::default(), &|_| None);
+        assert_eq!((bill.billed_to(), bill.lacks_credentials()), (None, false));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Claude Code, with `-p --output-format stream-json --verbose`.
 
+mod quota;
 pub(super) mod settings;
 
 use serde_json::Value;
@@ -11,7 +12,6 @@ use super::{Agent, Provider, account, billing};
 use crate::domain::ending::Cost;
 use crate::domain::ending::rounded_usd;
 use crate::domain::payer::Payer;
-use crate::domain::quota::WeeklyUsage;
 use crate::process::os::procfs::MOUNT_IN_SANDBOX;
 
 pub(super) static AGENT: Agent = Agent {
@@ -30,9 +30,12 @@ pub(super) static AGENT: Agent = Agent {
             "ANTHROPIC_BASE_URL",
             "ANTHROPIC_BEDROCK_BASE_URL",
             "ANTHROPIC_FOUNDRY_BASE_URL",
+            "ANTHROPIC_PROFILE",
             "ANTHROPIC_VERTEX_BASE_URL",
+            "CLAUDE_CODE_USE_ANTHROPIC_AWS",
             "CLAUDE_CODE_USE_BEDROCK",
             "CLAUDE_CODE_USE_FOUNDRY",
+            "CLAUDE_CODE_USE_MANTLE",
             "CLAUDE_CODE_USE_VERTEX",
             "CLAUDE_CONFIG_DIR",
         ],
@@ -60,6 +63,7 @@ pub(super) static AGENT: Agent = Agent {
     directory_flags: &[],
     stdin_prompt: None,
     access_flags: settings::access_flags,
+    worktree_flag: Some("--disallowedTools=EnterWorktree,Agent(isolation:worktree)"),
     settings_flag: Some("--settings"),
     instruction_flag: Some("--append-system-prompt"),
     filters_hosts: true,
@@ -76,43 +80,42 @@ pub(super) static AGENT: Agent = Agent {
 
 fn parse(line: &Value) -> Option<Vec<Event>> {
     let blocks = items(&line["message"]["content"]);
-    let quota = &line["rate_limit_info"];
     Some(match (text(&line["type"]), text(&line["subtype"])) {
         ("system", "init") => {
             let has_key = !matches!(text(&line["apiKeySource"]), "" | "none" | "oauth");
             let key = has_key.then_some(Event::Payer(Payer::Key));
-            [Event::session(&line["session_id"])?].into_iter().chain(key).collect()
+            let model = line["model"].as_str().map(|name| Event::Model(name.into()));
+            let directory = line["cwd"].as_str().map(|path| Event::Directory(path.into()));
+            let session = Event::session(&line["session_id"])?;
+            [Some(session), key, model, directory].into_iter().flatten().collect()
         }
-        ("system", "permission_denied") => vec![Event::Denied(text(&line["tool_name"]).into())],
+        ("system", "permission_denied") => denial(line),
         ("system", "api_retry") => {
             let (attempt, max) = (&line["attempt"], &line["max_retries"]);
             vec![Event::Notice(format!("{}; retry {attempt} of {max}", text(&line["error"])))]
         }
         ("assistant", _) => blocks.iter().filter_map(|block| assistant(line, block)).collect(),
+        ("user", _) if line["hook_feedback"]["event"] == "Stop" => {
+            vec![Event::Notice("a Stop hook makes the agent continue".into())]
+        }
         ("user", _) => blocks.iter().filter_map(tool_error).collect(),
         ("tool_progress" | "keep_alive", _) => vec![Event::Heartbeat],
         ("stream_event", _) if line["event"]["type"] == "ping" => vec![Event::Heartbeat],
-        ("rate_limit_event", _) => {
-            let status = match quota["status"] == "rejected" && quota["isUsingOverage"] != true {
-                true => Event::QuotaExhausted(quota["resetsAt"].as_f64()),
-                false => Event::QuotaAvailable,
-            };
-            // Only a subscription has these events.
-            let payer = match quota["isUsingOverage"] == true {
-                true => Event::ExtraUsage(quota["resetsAt"].as_f64()),
-                false => Event::Payer(Payer::Subscription),
-            };
-            [status, payer].into_iter().chain(weekly_usage(quota).map(Event::WeeklyUsage)).collect()
-        }
+        ("rate_limit_event", _) => quota::events(&line["rate_limit_info"]),
         // Gemini CLI has an event of the same type.
         ("result", _) if line.get("status").is_none() => result(line),
         _ => return None,
     })
 }
 
-fn weekly_usage(quota: &Value) -> Option<WeeklyUsage> {
-    let week = &quota["unifiedWindows"]["seven_day"];
-    WeeklyUsage::new(week["utilization"].as_f64()? * 100.0, week["resetsAt"].as_f64()?)
+/// Denying a further worktree is no obstacle, since the agent then works in the one that it has.
+fn denial(line: &Value) -> Vec<Event> {
+    if text(&line["message"]).contains("with isolation:worktree") {
+        return Vec::new();
+    }
+    let is_by_rule = matches!(text(&line["decision_reason_type"]), "rule" | "hook");
+    let denied = Event::Denied(text(&line["tool_name"]).into());
+    [denied].into_iter().chain(is_by_rule.then_some(Event::DeniedByRule)).collect()
 }
 
 fn assistant(line: &Value, block: &Value) -> Option<Event> {
@@ -148,7 +151,9 @@ fn tool_error(block: &Value) -> Option<Event> {
     if let Some(rest) = message.strip_prefix("Error: No such tool available: ")
         && rest.contains("is disabled")
     {
-        return Some(Event::Denied(rest.split('.').next()?.into()));
+        let tool = rest.split('.').next()?;
+        // The agent then stays in the worktree that it has.
+        return (tool != settings::ENTER_WORKTREE).then(|| Event::Denied(tool.into()));
     }
     if let Some(why) = message
         .lines()
@@ -161,29 +166,64 @@ fn tool_error(block: &Value) -> Option<Event> {
 }
 
 fn result(line: &Value) -> Vec<Event> {
-    // A deferred tool waits for an approval that never comes.
-    let denied = items(&line["permission_denials"]).iter().map(|denial| &denial["tool_name"]);
-    let denied = denied.chain([&line["deferred_tool_use"]["name"]]);
-    let denied = denied.filter_map(Value::as_str).map(str::to_owned).collect();
-    let end = if line["is_error"] == true {
-        let fields =
-            [&line["errors"][0], &line["result"], &line["terminal_reason"], &line["subtype"]];
-        let message = fields.map(text).into_iter().find(|field| !field.is_empty());
-        let message = message.unwrap_or("Claude Code reported an error");
-        Event::Failed(Failure::new(cause(line, message), message))
-    } else {
-        Event::Finished(line["result"].as_str().map(str::to_owned))
-    };
     let spent = of_models(&line["model_usage_since_last_result"]).map(Event::Spent);
     let is_cloud = |model: &Value| !matches!(text(&model["provider"]), "" | "firstParty");
     let mut models = line["modelUsage"].as_object().into_iter().flat_map(|all| all.values());
     let cloud = models.any(is_cloud).then_some(Event::Payer(Payer::Cloud));
-    let events = [Event::session(&line["session_id"]), total(line).map(Event::Total), spent, cloud];
-    let commands =
-        items(&line["permission_denials"]).iter().map(|denial| &denial["tool_input"]["command"]);
-    let commands =
-        commands.filter_map(Value::as_str).map(|command| Event::DeniedCommand(command.into()));
-    events.into_iter().flatten().chain(commands).chain([Event::Denials(denied), end]).collect()
+    let stopped = (line["terminal_reason"] == "hook_stopped").then_some(Event::StoppedByHook);
+    let session = Event::session(&line["session_id"]);
+    let events = [session, total(line).map(Event::Total), spent, cloud, stopped];
+    events.into_iter().flatten().chain(denials(line)).chain([end_of_turn(line)]).collect()
+}
+
+fn denials(result: &Value) -> Vec<Event> {
+    let mut events = Vec::new();
+    let mut tools = Vec::new();
+    for denial in items(&result["permission_denials"]) {
+        let input = &denial["tool_input"];
+        let Some(tool) = denial["tool_name"].as_str() else { continue };
+        if input["isolation"] == "worktree" {
+            continue;
+        }
+        tools.push(tool.to_owned());
+        if let Some(command) = input["command"].as_str() {
+            events.push(Event::DeniedCommand(command.into()));
+        } else if let Some(path) = input["file_path"].as_str().or(input["notebook_path"].as_str()) {
+            events.push(Event::DeniedFile { tool: tool.into(), path: path.into() });
+        }
+    }
+    // A deferred tool waits for an approval that never comes.
+    tools.extend(result["deferred_tool_use"]["name"].as_str().map(str::to_owned));
+    events.push(Event::Denials(tools));
+    events
+}
+
+fn end_of_turn(result: &Value) -> Event {
+    if let Some(why) = blocked_prompt(result) {
+        return Event::Failed(Failure::new(Cause::Permanent, &why));
+    }
+    if result["is_error"] != true {
+        return Event::Finished(result["result"].as_str().map(str::to_owned));
+    }
+    let fields =
+        [&result["errors"][0], &result["result"], &result["terminal_reason"], &result["subtype"]];
+    let message = fields.map(text).into_iter().find(|field| !field.is_empty());
+    let message = message.unwrap_or("Claude Code reported an error");
+    Event::Failed(Failure::new(cause(result, message), message))
+}
+
+/// Claude Code reports a success if a hook has kept the prompt from the model.
+fn blocked_prompt(result: &Value) -> Option<String> {
+    const INTRODUCTIONS: [&str; 2] =
+        ["UserPromptSubmit operation blocked by hook:", "Operation stopped by hook:"];
+    let message = text(&result["result"]);
+    let reason = INTRODUCTIONS.iter().find_map(|start| message.strip_prefix(start));
+    // Earlier versions have no `prompt_ending`.
+    let is_blocked = text(&result["prompt_ending"]["kind"]).ends_with("_by_hook")
+        || result["num_turns"] == 0 && reason.is_some();
+    let reason = reason.unwrap_or(message);
+    let reason = reason.split_once("\n\nOriginal prompt:").map_or(reason, |(reason, _)| reason);
+    is_blocked.then(|| format!("a hook blocked the prompt: {}", reason.trim()))
 }
 
 /// `modelUsage` covers the whole session with its sub-agents. `usage` covers one turn of the main agent.

@@ -34,6 +34,7 @@ pub(super) static AGENT: Agent = Agent {
     directory_flags: &["-C", "--cd"],
     stdin_prompt: Some("-"),
     access_flags,
+    worktree_flag: None,
     settings_flag: None,
     // `developer_instructions` would replace those of the user.
     instruction_flag: None,

@@ -27,6 +27,8 @@ pub struct Briefing {
     pub(crate) has_idle_timeout: bool,
     /// The session that a reply continues.
     pub(crate) session: Option<String>,
+    /// The conversation so far, for a reply that starts a new session.
+    pub(crate) earlier_turns: Option<String>,
     /// Why the previous attempt did not complete.
     pub(crate) retry_reason: Option<String>,
     /// The end of the output of a failed check.
@@ -75,10 +77,14 @@ impl Briefing {
 
     /// The prompt is always repeated: an agent that was killed early has a session, but has not saved the prompt in it.
     pub(crate) fn prompt(&self, prompt: &str, resumes: bool) -> String {
-        let prompt = match self.news.as_ref().filter(|_| resumes) {
-            Some(news) => format!("{prompt}\n\n---\n{}", news_in_words(news)),
+        let earlier_turns = self.earlier_turns.as_ref().filter(|_| !resumes);
+        let mut prompt = match earlier_turns {
+            Some(turns) => format!("{turns}\n\n---\nThe user's new message:\n\n{prompt}"),
             None => prompt.to_owned(),
         };
+        if let Some(news) = self.news.as_ref().filter(|_| resumes || earlier_turns.is_some()) {
+            prompt += &format!("\n\n---\n{}", news_in_words(news));
+        }
         let is_useful = resumes || self.check_output.is_some();
         let Some(reason) = self.retry_reason.as_ref().filter(|_| is_useful) else {
             return prompt;
@@ -239,6 +245,8 @@ impl Agent {
                 !(passed.contains(flag) && self.permission_flags.contains(&(flag, false)))
             });
             flags.splice(..0, own);
+        } else if briefing.has_worktree && self.is_program_of(&command) {
+            flags.extend(self.worktree_flag.map(str::to_owned));
         }
         if let Some(model) = model {
             command = without(&command, &[("--model", true), ("-m", true)]);
@@ -280,6 +288,11 @@ impl Agent {
             false => Some(argument.clone()),
         };
         command.iter().filter_map(replaced).collect()
+    }
+
+    /// Whether a command runs the agent without a wrapper, which might refuse further flags.
+    fn is_program_of(&self, command: &[String]) -> bool {
+        command.first().is_some_and(|program| program.rsplit('/').next() == Some(self.name))
     }
 
     fn end_of_flags(&self, command: &[String]) -> usize {

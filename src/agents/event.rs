@@ -58,6 +58,30 @@ pub enum Event {
     Payer(Payer),
     /// The requests are paid extra usage, until this Unix time if it is known.
     ExtraUsage(Option<f64>),
+    /// The model that the agent has selected.
+    Model(String),
+    /// The directory in which the agent works.
+    Directory(String),
+    /// The quota that is exhausted is that of one model. The account's other models still work.
+    ModelQuotaExhausted,
+    /// How much of a model's own weekly quota is used.
+    ModelUsage {
+        /// A part of the names of the models that count toward it. Absent if the latest request did.
+        family: Option<String>,
+        /// The reading.
+        usage: WeeklyUsage,
+    },
+    /// The file that a denied tool was called for.
+    DeniedFile {
+        /// The name of the tool.
+        tool: String,
+        /// The path of the file.
+        path: String,
+    },
+    /// A rule or a hook has denied a tool, so a higher access level would not allow it.
+    DeniedByRule,
+    /// A hook has ended the turn before the model was finished.
+    StoppedByHook,
 }
 
 /// An error of an agent.

@@ -29,6 +29,7 @@ pub(super) static AGENT: Agent = Agent {
     directory_flags: &[],
     stdin_prompt: None,
     access_flags,
+    worktree_flag: None,
     settings_flag: None,
     instruction_flag: None,
     filters_hosts: false,

@@ -16,7 +16,8 @@ const SUBJECT: &str = "If you are done, begin your final message with the line `
                        that describe your whole change. The rest of the message becomes the body of the commit.";
 const ENDING: &str = "End your final message with a line of its own: `OUTCOME: done` if you did what was asked, \
                       `OUTCOME: question` if you cannot continue without an answer, or `OUTCOME: blocked` if you could not do it. \
-                      Put the question or the obstacle just before that line. The user can reply later, in this session.";
+                      Put the question or the obstacle just before that line. The user can reply later, in this session. \
+                      If a hook makes you continue after that message, end by repeating the whole message, brought up to date.";
 
 impl Briefing {
     /// Nothing for a task without an access level, which gets only its prompt.
@@ -24,7 +25,7 @@ impl Briefing {
         let mut parts = vec![UNATTENDED.to_owned()];
         if self.options.access? >= Access::Edit {
             if self.has_worktree {
-                parts.push("You are in a git worktree, whose changes are committed for you. Create no links to files outside it.".into());
+                parts.push("You are in a git worktree, whose changes are committed for you. Create no other worktree, and no links to files outside it.".into());
                 parts.push(SUBJECT.into());
             }
             if self.is_prepared {
@@ -104,6 +105,13 @@ pub(super) fn unknown_outcome(answer: &str) -> Option<&str> {
         LazyLock::new(|| regex(r"(?m)^[-*_`# \t]*OUTCOME[*_` ]*:[*_` ]*([^\r\n*`]{1,60})"));
     Some(MARKER.captures_iter(answer).last()?.get(1)?.as_str().trim())
         .filter(|_| declared(answer).is_none())
+}
+
+/// Whether a message names any outcome.
+pub(super) fn names_outcome(message: &str) -> bool {
+    // Most messages lack the word, and the patterns are slow on long texts.
+    let has_word = message.as_bytes().windows(7).any(|word| word.eq_ignore_ascii_case(b"outcome"));
+    has_word && (declared(message).is_some() || unknown_outcome(message).is_some())
 }
 
 #[cfg(test)]

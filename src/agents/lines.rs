@@ -81,6 +81,18 @@ pub(crate) fn is_heartbeat(line: &str) -> bool {
     events(None, line).is_some_and(|events| events == [Event::Heartbeat])
 }
 
+/// Whether a plain line is what the common argument parsers print for a wrong command line.
+pub(super) fn is_usage_error(line: &str) -> bool {
+    static USAGE: LazyLock<Regex> = LazyLock::new(|| {
+        regex(concat!(
+            r"(?i)^\s*usage: |--help\b|requires (an argument|--)",
+            r"|\b(unknown|unrecognized|unexpected|invalid|illegal|no such|missing( required)?|too many)",
+            r" (option|flag|argument|command|subcommand)s?\b",
+        ))
+    });
+    USAGE.is_match(line)
+}
+
 fn json(line: &str) -> Option<Value> {
     // JavaScript can cut a string between the halves of a character, and then escapes the half that is left.
     static SURROGATE: LazyLock<Regex> = LazyLock::new(|| regex(r"\\ud[89a-f][0-9a-f]{2}"));

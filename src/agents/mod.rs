@@ -8,11 +8,14 @@ mod claude;
 mod codex;
 mod command;
 pub(crate) mod compat;
+mod denials;
 mod event;
 mod gemini;
 pub(crate) mod instruction;
 pub(crate) mod li;
 mod lines;
+mod model;
+pub(crate) mod recap;
 mod reset;
 pub(crate) mod rollout;
 mod sandbox;
@@ -81,6 +84,8 @@ pub struct Agent {
     /// The argument that makes the agent read its prompt from standard input.
     stdin_prompt: Option<&'static str>,
     access_flags: AccessFlags,
+    /// Keeps it from creating worktrees of its own, for a task without an access level.
+    worktree_flag: Option<&'static str>,
     /// The flag whose values the access level merges with its own.
     pub(crate) settings_flag: Option<&'static str>,
     /// The flag that adds to the system prompt. Without one, the instruction follows the prompt.

@@ -30,6 +30,16 @@ pub(super) fn is_usage_limit(message: &str) -> bool {
     REACHED.is_match(message)
 }
 
+/// Whether the message of a usage limit says that it concerns only one model.
+pub(super) fn is_limit_of_model(message: &str) -> bool {
+    static MODEL: LazyLock<Regex> = LazyLock::new(|| {
+        regex(
+            r"(?i)\b(fable|opus|sonnet|haiku)( [0-9.]+)?( weekly)? limit|switch to another model|on this model",
+        )
+    });
+    MODEL.is_match(message)
+}
+
 /// Reads when a limit ends, from words such as `resets 3pm (Europe/Berlin)`, `try again at Sep 26th, 2026 11:33 AM`, `try again
 /// in 2 days 17 hours` or `|1757308800`. A time without a date is the next one.
 ///

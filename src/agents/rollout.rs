@@ -1,7 +1,7 @@
 //! Reads the state of the account from a session file of Codex, which does not print it.
 
 use std::fs::{self, File};
-use std::io::{Read, Seek, SeekFrom};
+use std::io::{BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
@@ -18,7 +18,12 @@ const WEEK_MINUTES: u64 = 7 * 24 * 60;
 /// The last reading that was written at or after `since`. A resumed session has older ones too. This blocks.
 pub(crate) fn account(codex_home: &Path, session: &str, since: Timestamp) -> Option<AccountState> {
     let path = find(&codex_home.join("sessions"), &format!("-{session}.jsonl"), 3)?;
-    let (mut file, mut tail) = (File::open(path).ok()?, Vec::new());
+    let mut file = File::open(path).ok()?;
+    // The first line names the provider.
+    let mut start = Vec::new();
+    BufReader::new((&file).take(TAIL)).read_until(b'\n', &mut start).ok()?;
+    let start: Value = serde_json::from_slice(&start).unwrap_or_default();
+    let mut tail = Vec::new();
     file.seek(SeekFrom::Start(file.metadata().ok()?.len().saturating_sub(TAIL))).ok()?;
     file.take(TAIL).read_to_end(&mut tail).ok()?;
     let tail = String::from_utf8_lossy(&tail);
@@ -27,7 +32,6 @@ pub(crate) fn account(codex_home: &Path, session: &str, since: Timestamp) -> Opt
     let last = readings.next()?;
     // A single response may lack the quota.
     let found = [last].into_iter().chain(readings).find(|it| it.payer != Some(Payer::Key));
-    let start: Value = serde_json::from_str(tail.lines().next()?).unwrap_or_default();
     let payer = match start["payload"]["model_provider"].as_str() {
         Some("oss" | "ollama" | "lmstudio") => None,
         Some("azure" | "amazon-bedrock") => Some(Payer::Cloud),
@@ -78,7 +82,12 @@ fn reading(line: &str, since: Timestamp) -> Option<AccountState> {
     } else {
         Payer::Key
     };
-    Some(AccountState { weekly_usage: week, payer: Some(payer), exhausted_until })
+    Some(AccountState {
+        weekly_usage: week,
+        model_usage: None,
+        payer: Some(payer),
+        exhausted_until,
+    })
 }
 
 #[cfg(test)]
@@ -98,6 +107,18 @@ mod tests {
         for (from, to) in [("T22", "T21"), ("10080", "300"), ("codex", "other"), ("41", "-1")] {
             assert_eq!(read(&LINE.replace(from, to)).weekly_usage, None, "{to}");
         }
+    }
+
+    #[test]
+    fn the_provider_of_a_long_session_is_read_from_its_first_line() {
+        let home = tempfile::tempdir().unwrap();
+        let day = home.path().join("sessions/2026/12/30");
+        fs::create_dir_all(&day).unwrap();
+        let start = r#"{"payload":{"model_provider":"ollama"}}"#;
+        let last = LINE.replace('\n', "").replace("primary", "other").replace("true", "false");
+        let text = [start, &" ".repeat(TAIL as usize), &last].join("\n");
+        fs::write(day.join("rollout-s.jsonl"), text).unwrap();
+        assert_eq!(account(home.path(), "s", Timestamp::UNIX_EPOCH).unwrap().payer, None);
     }
 
     #[test]

@@ -6,21 +6,21 @@ use jiff::tz::TimeZone;
 
 use super::Agent;
 use super::account::AccountState;
+use super::denials::DeniedCalls;
 use super::event::{Cause, Event, Failure};
-use super::lines::{Lines, candidates, events};
-use super::reset::{JUST_OVER, UsageLimit, end_of_limit};
+use super::instruction::names_outcome;
+use super::lines::{Lines, candidates, events, is_usage_error};
+use super::reset::{JUST_OVER, UsageLimit, end_of_limit, is_limit_of_model};
 use super::turn::Turn;
 use crate::domain::agent_options::AgentOptions;
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::contract::is_wait_for_turn;
 use crate::domain::ending::Cost;
 use crate::domain::payer::Payer;
-use crate::domain::secret::masked;
 use crate::domain::words::shortened_to_bytes;
 
 const MAX_ANSWER: usize = 1 << 20;
 const MAX_DENIED: usize = 20;
-const MAX_DENIED_COMMANDS: usize = 3;
 const MAX_SESSIONS: usize = 1000;
 /// How many plain lines are kept, and how much of each.
 const TAIL_LINES: usize = 40;
@@ -61,14 +61,19 @@ pub struct Summary {
     has_gap: bool,
     message: String,
     is_message_open: bool,
+    /// The latest message that names an outcome. A hook can make the agent speak again after it.
+    outcome_message: Option<String>,
     answer: Option<String>,
+    pub(super) is_stopped_by_hook: bool,
     denied: Vec<String>,
-    /// The first few, each on one line.
-    pub(super) denied_commands: Vec<String>,
+    pub(super) denied_calls: DeniedCalls,
     pub(crate) sandbox_fault: Option<String>,
     pub(crate) has_run_command: bool,
     failure: Option<Failure>,
     quota: Option<UsageLimit>,
+    is_quota_of_model: bool,
+    model: String,
+    directory: String,
     pub(crate) account: AccountState,
     pub(super) has_output: bool,
     /// Whether an earlier tool call has changed a file.
@@ -130,6 +135,9 @@ impl Summary {
 
     pub(super) fn event(&mut self, event: Event) {
         let was_open = std::mem::take(&mut self.is_message_open);
+        if was_open && !matches!(event, Event::TextDelta(_)) {
+            self.note_outcome();
+        }
         if matches!(
             event,
             Event::Text(_) | Event::TextDelta(_) | Event::Tool { .. } | Event::Finished(_)
@@ -141,9 +149,16 @@ impl Summary {
         match event {
             Event::Session(id) => {
                 self.session.get_or_insert_with(|| id.clone());
+                if self.current_session.as_ref().is_some_and(|current| *current != id) {
+                    self.outcome_message = None;
+                }
                 self.current_session = Some(id);
             }
-            Event::Text(text) => self.message = shortened_to_bytes(&text, MAX_ANSWER),
+            Event::Model(name) => self.model = shortened_to_bytes(&name, 200),
+            Event::Text(text) => {
+                self.message = shortened_to_bytes(&text, MAX_ANSWER);
+                self.note_outcome();
+            }
             Event::TextDelta(text) => {
                 if !was_open {
                     self.message.clear();
@@ -154,11 +169,15 @@ impl Summary {
                 self.is_message_open = true;
             }
             Event::Denied(tool) => self.deny(&tool),
-            Event::DeniedCommand(command) if self.denied_commands.len() < MAX_DENIED_COMMANDS => {
-                self.denied_commands.push(
-                    shortened_to_bytes(&masked(&command), 100).replace('\n', " ").replace('`', "'"),
-                );
+            Event::DeniedCommand(command) => self.denied_calls.add_command(&command),
+            Event::Directory(path) => self.directory = shortened_to_bytes(&path, 4096),
+            Event::DeniedFile { tool, path } => {
+                let relative = path.strip_prefix(&format!("{}/", self.directory));
+                let relative = relative.filter(|_| !self.directory.is_empty());
+                self.denied_calls.add_file(&tool, relative.unwrap_or(&path));
             }
+            Event::DeniedByRule => self.denied_calls.is_denied_by_rule = true,
+            Event::StoppedByHook => self.is_stopped_by_hook = true,
             Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened_to_bytes(&why, 200)),
             Event::Tool { name, .. } => {
                 self.has_run_command |= name == "Bash";
@@ -170,6 +189,13 @@ impl Summary {
             Event::QuotaExhausted(until) => {
                 let of = self.agent.map_or("the provider", |agent| agent.title);
                 self.quota = Some(UsageLimit { until, what: format!("usage limit of {of}") });
+                self.is_quota_of_model = false;
+            }
+            Event::ModelQuotaExhausted => self.is_quota_of_model = true,
+            Event::ModelUsage { family, usage }
+                if family.as_ref().is_none_or(|family| self.model.contains(family)) =>
+            {
+                self.account.model_usage = Some(usage);
             }
             Event::QuotaAvailable => self.quota = None,
             Event::WeeklyUsage(usage) => self.account.weekly_usage = Some(usage),
@@ -191,14 +217,22 @@ impl Summary {
                 (self.failure, self.has_ended) = (first.or(Some(failure)), true);
             }
             Event::Finished(answer) => {
-                let answer = answer.filter(|answer| !answer.is_empty());
-                let answer =
-                    shortened_to_bytes(answer.as_ref().unwrap_or(&self.message), MAX_ANSWER);
-                self.answer = Some(answer).filter(|answer| !answer.is_empty());
+                if let Some(answer) = answer.filter(|answer| !answer.is_empty()) {
+                    self.message = shortened_to_bytes(&answer, MAX_ANSWER);
+                    self.note_outcome();
+                }
+                let answer = self.outcome_message.as_ref().unwrap_or(&self.message);
+                self.answer = Some(answer.clone()).filter(|answer| !answer.is_empty());
                 self.has_ended = true;
                 self.tail.clear();
             }
             _ => {}
+        }
+    }
+
+    fn note_outcome(&mut self) {
+        if names_outcome(&self.message) {
+            self.outcome_message = Some(self.message.clone());
         }
     }
 
@@ -214,7 +248,8 @@ impl Summary {
             session: self.session,
             answer: self.answer,
             denied: self.denied,
-            denied_commands: self.denied_commands,
+            denied_calls: self.denied_calls,
+            is_stopped_by_hook: self.is_stopped_by_hook,
             sandbox_fault: self.sandbox_fault,
             has_run_command: self.has_run_command,
         })
@@ -222,11 +257,18 @@ impl Summary {
 
     /// Adds an earlier attempt's turn to an output that has only its check.
     pub(crate) fn after(self, turn: Turn) -> Summary {
-        let Turn {
-            session, answer, denied, denied_commands, sandbox_fault, has_run_command, ..
-        } = turn;
-        let own = Summary { has_ended: true, tail: self.tail, ..Summary::new(self.agent) };
-        Summary { session, answer, denied, denied_commands, sandbox_fault, has_run_command, ..own }
+        Summary {
+            session: turn.session,
+            answer: turn.answer,
+            denied: turn.denied,
+            denied_calls: turn.denied_calls,
+            sandbox_fault: turn.sandbox_fault,
+            has_run_command: turn.has_run_command,
+            is_stopped_by_hook: turn.is_stopped_by_hook,
+            has_ended: true,
+            tail: self.tail,
+            ..Summary::new(self.agent)
+        }
     }
 
     /// The session that a later attempt can resume.
@@ -234,7 +276,7 @@ impl Summary {
         self.session.as_deref().filter(|_| !self.has_lost_session())
     }
 
-    /// The final answer, cut after 1 MiB.
+    /// The last message that names an outcome, or else the final one. It is cut after 1 MiB.
     pub fn answer(&self) -> Option<&str> {
         self.answer.as_deref()
     }
@@ -266,7 +308,8 @@ impl Summary {
         self.has_output || self.has_gap || self.spent.is_some_and(|spent| spent.output_tokens > 0)
     }
 
-    /// The agent's error output, if it exited before starting a session and the error mentions one of the task's flags or values.
+    /// The agent's error output, if it has rejected its command line: it exited before starting a session, with a usage error
+    /// or one that mentions the task's flags or values.
     pub(crate) fn refusal(&self, options: Option<&AgentOptions>) -> Option<String> {
         let words = options.iter().flat_map(|it| &it.flags).flat_map(|flag| flag.split('='));
         let is_part = |c: char| c.is_alphanumeric() || "-_/".contains(c);
@@ -278,7 +321,8 @@ impl Summary {
                 })
             })
         };
-        (self.session.is_none() && words.any(is_named)).then(|| self.tail())
+        let is_rejected = words.any(is_named) || self.tail.iter().any(|line| is_usage_error(line));
+        (self.session.is_none() && is_rejected).then(|| self.tail())
     }
 
     /// Whether the agent has reported that its turn failed.
@@ -331,9 +375,19 @@ impl Summary {
             until: end_of_limit(&message, now, zone),
             what: shortened_to_bytes(message.lines().next().unwrap_or_default(), 200),
         });
-        let limit = self.quota.clone().or(reported);
+        // The event has the exact time, and the provider's message says which quota it is.
+        let limit = match (self.quota.clone(), reported) {
+            (Some(event), Some(reported)) => Some(UsageLimit { until: event.until, ..reported }),
+            (event, reported) => event.or(reported),
+        };
         // A limit that ended long before the last output did not end the attempt.
         limit.filter(|limit| limit.until.is_none_or(|until| until > now - JUST_OVER))
+    }
+
+    /// Whether the usage limit that ended the attempt leaves the account's other models usable.
+    pub(crate) fn is_limited_by_model(&self) -> bool {
+        self.quota.is_some() && self.is_quota_of_model
+            || self.failure().is_some_and(|failure| is_limit_of_model(&failure.message))
     }
 
     /// The running total of the session, if the agent reports one.

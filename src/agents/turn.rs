@@ -2,15 +2,20 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::denials::DeniedCalls;
+
 /// What a completed turn has reported, without its cost.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Turn {
     pub(super) session: Option<String>,
     pub(super) answer: Option<String>,
     pub(super) denied: Vec<String>,
-    pub(super) denied_commands: Vec<String>,
+    #[serde(flatten)]
+    pub(super) denied_calls: DeniedCalls,
     pub(super) sandbox_fault: Option<String>,
     pub(super) has_run_command: bool,
+    #[serde(default)]
+    pub(super) is_stopped_by_hook: bool,
 }
 
 /// A turn whose check was interrupted, with what its contract looks at.

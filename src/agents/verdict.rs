@@ -8,8 +8,8 @@ use super::{Agent, Summary};
 use crate::domain::agent_options::Access;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::ending::{Ending, Execution, storable};
+use crate::domain::grounds::Grounds;
 use crate::domain::markdown::prose;
-use crate::domain::network::Network;
 use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::domain::words::shortened_to_bytes;
@@ -84,7 +84,9 @@ impl Circumstances<'_> {
         if ending.exit_code == 0 && !(self.agent.is_some() && summary.has_failed()) {
             return Verdict::Ended(ending.needing_attention(self.attention(summary)));
         }
-        if summary.has_lost_session() && self.has_resumed && self.settings.reply_to().is_none() {
+        let may_start_over =
+            self.settings.reply_to().is_none() || self.settings.options().new_session;
+        if summary.has_lost_session() && self.has_resumed && may_start_over {
             return Verdict::StartOver;
         }
         match self.agent {
@@ -139,7 +141,11 @@ impl Circumstances<'_> {
             }
             Cause::SessionLost if self.settings.reply_to().is_some() => {
                 let why = format!("the session to reply to is lost: {message}");
-                stopped(AgentFault::SessionLost, &why)
+                let mut verdict = stopped(AgentFault::SessionLost, &why);
+                if let Verdict::Ended(Ending { reason, .. }) = &mut verdict {
+                    reason.set_grounds(&Grounds { is_session_lost: true, ..reason.grounds() });
+                }
+                verdict
             }
             Cause::Budget => stopped(AgentFault::BudgetSpent, &message),
             Cause::Permanent => {
@@ -165,17 +171,13 @@ impl Circumstances<'_> {
         let mut denied = self.denied_before;
         denied.retain(|tool| !summary.denied().contains(tool));
         denied.extend_from_slice(summary.denied());
-        // The sandbox blocks an unlisted host for a command too, and that needs no attention.
-        if matches!(self.settings.network(), Network::Hosts(_)) {
-            denied.retain(|tool| tool != "WebFetch");
-        }
-        if let Some(tool) = denied.iter_mut().find(|tool| *tool == "Bash") {
-            tool.extend(summary.denied_commands.iter().map(|command| format!(" `{command}`")));
-        }
         let sandbox = self.sandbox_fault.map(|why| {
             format!("the sandbox could not start, so commands failed ({why}); {REPAIR}")
         });
-        let denied = (!denied.is_empty()).then(|| format!("denied: {}", denied.join(", ")));
+        let denied = summary.denied_calls.warning(denied, self.settings);
+        let stopped = summary
+            .is_stopped_by_hook
+            .then(|| "a hook stopped the agent before it finished".into());
         let silent = (self.agent.is_some() && summary.is_cut_short())
             .then(|| "the agent reported no result".into());
         let unknown = self.settings.access().and(summary.answer()).and_then(unknown_outcome);
@@ -185,6 +187,6 @@ impl Circumstances<'_> {
             self.settings.worktree.is_some() && self.settings.access() >= Some(Access::Edit);
         let empty = (self.agent.is_some() && !is_inspected && summary.has_empty_answer())
             .then(|| EMPTY_ANSWER.into());
-        [unknown, sandbox, denied, silent, empty, self.leftovers].into_iter().flatten()
+        [unknown, sandbox, denied, stopped, silent, empty, self.leftovers].into_iter().flatten()
     }
 }

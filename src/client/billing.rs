@@ -42,8 +42,7 @@ pub async fn billing_warning(
 pub fn missing_login(agent: &Agent, variables: &Variables) -> Option<&'static str> {
     agent
         .bill(variables, &TaskSettings::default(), &|_| None)
-        .payer()
-        .is_none()
+        .lacks_credentials()
         .then_some(agent.login)
 }
 

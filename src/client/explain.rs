@@ -16,11 +16,13 @@ use crate::domain::run::read_args;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
+use crate::domain::why::NOT_BEFORE;
 use crate::domain::why::resources::free_resources;
 use crate::domain::why::{
     Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain_with_quotas,
     full_workers, paused, unprepared_hosts,
 };
+use crate::domain::words::short_id;
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
 use crate::domain::{QueueTime, gpus, payload};
@@ -157,6 +159,14 @@ impl Queue {
                 parked.for_each(|it| {
                     it.short.words = "no answer from the model, parked until".into()
                 });
+            }
+            if task.grounds().refused_probes.is_some()
+                && let Some(start) = found.iter_mut().find(|it| it.check == NOT_BEFORE && it.blocks)
+            {
+                start.what += &format!(
+                    ", unless a probe finds the quota open earlier; to start it now, run `leasehold edit {}` with another --model or --account",
+                    short_id(&task.id)
+                );
             }
             let first = [pauses.remove(&task.id), lost, stacks.remove(&task.id)];
             first.into_iter().flatten().chain(found).chain(others).collect()

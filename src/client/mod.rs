@@ -1,5 +1,6 @@
 //! The [`Queue`], with the options and results of its operations. Every interface uses this one client.
 
+pub(crate) mod accounts;
 mod batch_overview;
 pub(crate) mod batches;
 pub(crate) mod billing;
@@ -39,7 +40,7 @@ mod pause;
 mod prune;
 pub(crate) mod quotas;
 mod reconnect;
-mod reply;
+pub(crate) mod reply;
 mod report;
 pub(crate) mod resources;
 pub(crate) mod retry;

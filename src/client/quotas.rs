@@ -26,13 +26,13 @@ impl Queue {
         self.read(list_quotas(self.shared.clock.now())).await
     }
 
-    /// Returns the time of the next probe for each limit whose account was rejected, by the name of the limit. Times are in
+    /// Returns the time of the next probe for each limit that a provider has closed, by the name of the limit. Times are in
     /// Unix seconds.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn next_probes(&self) -> Result<HashMap<String, f64>, Error> {
-        self.read(next_probes()).await
+        self.read(next_probes(self.shared.clock.now())).await
     }
 
     /// Skips the queries that cannot apply to these limits.
@@ -41,7 +41,8 @@ impl Queue {
         limits: &[(Limit, usize)],
     ) -> Result<(Vec<Quota>, HashMap<String, f64>), Error> {
         let quotas = if limits.is_empty() { Vec::new() } else { self.quotas().await? };
-        let has_probes = limits.iter().any(|(limit, _)| limit.is_closed_for_good());
+        let now = self.shared.clock.now();
+        let has_probes = limits.iter().any(|(limit, _)| limit.is_closed(now));
         Ok((quotas, if has_probes { self.next_probes().await? } else { HashMap::new() }))
     }
 

@@ -7,6 +7,7 @@ use crate::domain::contract::Contract;
 use crate::domain::json::Value;
 use crate::domain::options::TaskOptions;
 use crate::domain::redrive::NewTry;
+use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::words::plural;
 use crate::environment::Variables;
@@ -150,6 +151,11 @@ impl Queue {
     }
 }
 
+/// Makes a reply start a new session, which is told the conversation so far.
+pub fn start_new_session(settings: &mut TaskSettings) {
+    settings.set_options(&TaskOptions { new_session: true, ..settings.options() });
+}
+
 /// Turns the copy of the task `to` into a reply to it.
 pub(super) fn make_reply(task: &mut NewTask, to: &str, text: &str) {
     task.leave_batch();
@@ -162,6 +168,7 @@ pub(super) fn make_reply(task: &mut NewTask, to: &str, text: &str) {
         output_file: None,
         use_reserve: false,
         update_base: false,
+        new_session: false,
         ..task.settings.options()
     };
     task.settings.set_options(&options);

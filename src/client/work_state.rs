@@ -257,6 +257,10 @@ impl Queue {
         let destination = git.destination.clone().unwrap_or_else(stand_in);
         let branches = stored.work.branch.clone().filter(|_| stored.tree.is_committed);
         let means = Means {
+            has_lost_session: last_merge
+                .into_iter()
+                .chain([&turns.latest])
+                .any(|it| it.grounds().is_session_lost),
             was_repaired: !stored.repair_ids.is_empty(),
             last_merge: last_merge.map(|last| last.id.clone()),
             branches: branches.map(|own| Branches {
@@ -339,6 +343,7 @@ fn facts_of_turns(turns: &StoredTurns, is_interrupted: bool) -> Facts {
 fn means_of_turns(turns: &StoredTurns) -> Means {
     Means {
         has_agent: turns.has_session,
+        has_lost_session: turns.latest.grounds().is_session_lost,
         has_started: turns.latest.lease_attempts > 0,
         ..Means::default()
     }

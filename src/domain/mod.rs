@@ -23,8 +23,8 @@ pub use notifications::{dispatch, notification};
 pub(crate) use scheduling::queue_time::QueueTime;
 pub use scheduling::{claim_plan, cron, gpus, limit, missed, pause, ready, retry, schedule};
 pub(crate) use scheduling::{
-    health, host_name, known_hosts, obstacles, outage, payer, quota, resources, stagger, standing,
-    submitter_index, symptom, turns,
+    health, host_name, known_hosts, model_limit, obstacles, outage, payer, quota, resources,
+    stagger, standing, submitter_index, symptom, turns,
 };
 pub use tasks::{
     agent_options, allow, capability, contract, describe, ending, event, idempotency_key,

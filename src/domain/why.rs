@@ -88,6 +88,8 @@ pub const TASK: &str = "task";
 pub const HOST: &str = "named host";
 /// The check for a free slot on a worker.
 pub const SLOTS: &str = "slots";
+/// The check for the time before which a task does not start.
+pub(crate) const NOT_BEFORE: &str = "not before";
 /// The check for a task's place in the queue.
 const PLACE: &str = "place";
 
@@ -532,7 +534,7 @@ impl Findings {
                     _ => "can start",
                 };
                 let what = format!("it {does} {}", moment(at, around.now));
-                self.block_if(at > around.now, "not before", what, short);
+                self.block_if(at > around.now, NOT_BEFORE, what, short);
             }
             None if is_due || !view.after.is_empty() => {}
             None => self.block("not before", "it has no start time".into(), short),

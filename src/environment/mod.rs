@@ -248,7 +248,7 @@ impl Environment {
 }
 
 impl Provider {
-    fn selects_account(&self, name: &OsStr) -> bool {
+    pub(crate) fn selects_account(&self, name: &OsStr) -> bool {
         matches(self.keys, name) || matches(self.endpoints, name)
     }
 }

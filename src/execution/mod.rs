@@ -96,6 +96,8 @@ pub enum LaunchFailure {
     Invalid(ExecuteError),
     /// One of its limits refuses billed attempts, and this one would be billed. The task goes back to the queue with this message.
     Billed(String),
+    /// The limit of its model, which has this name, is closed. The task goes back to the queue, and waits for that limit.
+    ModelLimit(String),
 }
 
 impl LaunchFailure {

@@ -213,6 +213,15 @@ impl Adapters {
         }
     }
 
+    /// The command of a task's kind with its placeholders, or else the arguments of its own command.
+    pub(crate) fn words_of(&self, kind: &str, args: &Map) -> Vec<String> {
+        if let Some(RunMethod::Template(command)) = self.methods.get(kind) {
+            return command.clone();
+        }
+        let own = args.get("action_command_args").and_then(|words| words.as_array());
+        own.into_iter().flatten().filter_map(|word| Some(word.as_str()?.to_owned())).collect()
+    }
+
     /// Whether `kind` runs an agent with a command that options can be added to.
     pub(crate) fn is_agent(&self, kind: &str) -> bool {
         matches!(self.methods.get(kind), Some(RunMethod::Template(_)))

@@ -216,7 +216,7 @@ fn worktree_notice(tree: &KeptWorktree) -> Notice {
     text.extend(tree.reason.iter().map(|reason| format!(": {reason}")));
     let id = short_id(&tree.task_id);
     let effect = if tree.is_committed {
-        "deletes it"
+        "deletes it, with everything in it that is on no branch"
     } else {
         "tries the commit again, and then deletes it"
     };

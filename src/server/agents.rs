@@ -2,8 +2,7 @@
 
 use leasehold::agents::Agent;
 use leasehold::domain::redrive::NewTry;
-use leasehold::internal::billing_warning;
-use leasehold::internal::take_in_base;
+use leasehold::internal::{billing_warning, start_new_session, take_in_base};
 use leasehold::store::Run;
 use leasehold::types::{Network, Words};
 use leasehold::{Draft, NewTask, Patch};
@@ -21,6 +20,7 @@ pub(super) struct ReplyChanges {
     pub network: Option<Network>,
     pub merge: Option<bool>,
     pub update_base: Option<bool>,
+    pub new_session: Option<bool>,
 }
 
 impl Web {
@@ -93,7 +93,7 @@ impl Web {
             let detail = format!("a task of the kind {} takes no replies", to.action_kind);
             return Err(Problem::new(409, "not_an_agent", detail));
         }
-        let ReplyChanges { check, setup, network, merge, update_base } = changes;
+        let ReplyChanges { check, setup, network, merge, update_base, new_session } = changes;
         let is_plain =
             new.env.is_empty() && check.is_none() && setup.is_none() && network.is_none();
         let web = self.for_follow_up(!is_plain, "reply")?;
@@ -106,6 +106,9 @@ impl Web {
         web.apply(&mut draft, &patch)?;
         if update_base == Some(true) && !take_in_base(&mut draft.task.settings) {
             return Err(Problem::invalid("update_base updates a worktree, and this task has none"));
+        }
+        if new_session == Some(true) {
+            start_new_session(&mut draft.task.settings);
         }
         web.normalize(&mut draft.task);
         web.authorize_follow_up(&draft.task, "reply")?;

@@ -161,6 +161,8 @@ pub(crate) struct ReplyForm {
     pub merge: Option<bool>,
     /// Merge the new commits of the base branch first. A reply to stacked work always does.
     pub update_base: Option<bool>,
+    /// Continue in a new session, which is told the conversation so far. Use it when the old one is lost or full.
+    pub new_session: Option<bool>,
 }
 
 /// The options of a merge or a revert.

@@ -134,6 +134,8 @@ struct Reply {
     merge: Option<bool>,
     /// Merge the new commits of the base branch first. A reply to stacked work always does.
     update_base: Option<bool>,
+    /// Continue in a new session, which is told the conversation so far. Use it when the old one is lost or full.
+    new_session: Option<bool>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -424,10 +426,16 @@ impl Mcp {
             }
             "reply" => {
                 self.need(Scope::Operate)?;
-                let Reply { task, text, check, setup, network, merge, update_base } =
+                let Reply { task, text, check, setup, network, merge, update_base, new_session } =
                     read(arguments)?;
-                let changes =
-                    super::agents::ReplyChanges { check, setup, network, merge, update_base };
+                let changes = super::agents::ReplyChanges {
+                    check,
+                    setup,
+                    network,
+                    merge,
+                    update_base,
+                    new_session,
+                };
                 line(&self.web.reply(&task, &text, &NewTry::default(), changes).await?)
             }
             "merge" => self.decide(Decision::Merge, read(arguments)?).await?,

@@ -125,6 +125,11 @@ impl Tree {
             !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files);
         let is_reply =
             self.record.task_id != self.record.tree_id && self.record.open_merge().is_none();
+        let nested = self.nested_work(git)?;
+        let is_unchanged = is_unchanged && nested.is_none();
+        warnings.extend(nested.map(|names| {
+            format!("its work in the nested repository {names} is not on the branch, and stays in its worktree")
+        }));
         self.record.is_unchanged_reply = is_unchanged && is_reply;
         if self.record.is_unchanged_reply {
             self.save()?;

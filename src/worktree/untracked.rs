@@ -154,6 +154,36 @@ impl Tree {
         listed(inputs.iter().map(|path| path.display()))
     }
 
+    /// Names the repositories inside the tree that have work of the task. A commit leaves their files out.
+    pub(super) fn nested_work(&self, git: &Git) -> Result<Option<String>> {
+        let new = self.new_entries(git)?;
+        let mut nested = BTreeSet::new();
+
+        let submodules = new.iter().filter(|entry| entry.is_submodule).map(|entry| &entry.root);
+        for root in BTreeSet::from_iter(submodules) {
+            // Its other files may be what a build has left.
+            let tracked = self.tracked_in(&self.path.join(root));
+            if new.iter().any(|entry| tracked.contains(&entry.path)) {
+                nested.insert(root.as_path());
+            }
+        }
+
+        // git lists a repository as a directory, and all else as files.
+        let visible = git.run(["ls-files", "-z", "--others", "--exclude-standard"])?;
+        let repositories = fields(&visible).filter(|path| path.as_bytes().ends_with(b"/"));
+        let repositories = repositories.map(|path| Path::new(path).components().as_path());
+        let is_changed =
+            |root: &&Path| new.iter().any(|it| it.path.starts_with(self.path.join(root)));
+        nested.extend(repositories.filter(is_changed));
+
+        // An ignored clone may be a download, but a worktree is made for editing. Its `.git` is a file.
+        let links = new.iter().filter(|entry| !entry.is_submodule && entry.path.ends_with(".git"));
+        let worktrees = links.filter(|entry| is_worktree_link(&entry.path));
+        nested.extend(worktrees.filter_map(|it| it.path.parent()?.strip_prefix(&self.path).ok()));
+
+        Ok(listed(nested.iter().map(|root| root.display())))
+    }
+
     /// Describes the work that is on no branch. Call it after the commit.
     pub(super) fn unsaved_work(&self) -> Result<Option<String>> {
         if self.path.join(".git").symlink_metadata().is_ok_and(|found| found.is_dir()) {
@@ -168,6 +198,13 @@ impl Tree {
             !entry.path.strip_prefix(&self.path).is_ok_and(|path| self.is_worthless(path, &sources))
         });
         new.retain(|entry| entry.is_submodule || !is_disposable(&entry.path));
+        let repositories = new.iter().filter(|it| !it.is_submodule && it.path.ends_with(".git"));
+        let repositories: Vec<PathBuf> =
+            repositories.filter_map(|entry| Some(entry.path.parent()?.into())).collect();
+        new.retain(|entry| !repositories.iter().any(|root| entry.path.starts_with(root)));
+        let names = repositories.iter().filter_map(|root| root.strip_prefix(&self.path).ok());
+        let nested = listed(names.map(Path::display))
+            .map(|names| format!("work in the nested repository {names}"));
         new.dedup_by(|one, other| one.root == other.root);
         let reasons = [(true, "work in the submodule"), (false, "files that are not committed:")]
             .map(|(is_submodule, what)| {
@@ -179,6 +216,7 @@ impl Tree {
         Ok(reasons
             .into_iter()
             .flatten()
+            .chain(nested)
             .chain(edited)
             .reduce(|one, other| format!("{one}; {other}")))
     }
@@ -242,6 +280,11 @@ impl Tree {
         let git = self.record.git_at(git_dir.parent().unwrap_or(git_dir));
         git.variable("GIT_DIR", git_dir).variable("GIT_NO_LAZY_FETCH", "1")
     }
+}
+
+/// Whether this `.git` is that of a linked worktree. A submodule's leads to `modules` instead.
+fn is_worktree_link(path: &Path) -> bool {
+    path.is_file() && String::from_utf8_lossy(&head(path, HEAD_BYTES)).contains("/worktrees/")
 }
 
 /// The file name without hash and extensions: `app` for both `app.ts` and `app-4f2a.js.map`.

@@ -155,11 +155,13 @@ fn heartbeats_do_not_reset_the_idle_timeout() {
 fn an_unanswered_attempt_is_no_failure_unless_the_submitter_has_chosen_so() {
     const BROKEN: &str = "work echo 'Error: Cannot find module' >&2; exit 1";
     const REFUSED: &str = "work echo \"--agent 'nope' not found\" >&2; exit 1";
+    const MISUSED: &str = "work echo \"error: unexpected argument '--old' found\" >&2; exit 2";
     for (name, scenario, options, status, attempts) in [
         ("codex", "overload", &[][..], "completed", 8),
         ("claude", "500", &["--final", "2"], "completed", 8),
         ("claude", BROKEN, &["--", "--agent", "nope"], "completed", 8),
         ("claude", REFUSED, &["--", "--agent", "nope"], "failed", 1),
+        ("claude", MISUSED, &[], "failed", 1),
         ("codex", "overload", &["--max-failures", "5"], "failed", 5),
         ("codex", "overload", &["--final", "1"], "failed", 1),
     ] {

@@ -2,6 +2,7 @@
 
 use jiff::tz::TimeZone;
 use leasehold::agents::{Agent, Cause, Summary, Transcript};
+use serde_json::{Value, json};
 use testkit::replay::ANSWER;
 
 use crate::agents::support::recording;
@@ -163,5 +164,40 @@ fn errors_of_the_account_are_told_from_those_of_the_task() {
     }
     for agent in ["claude", "codex", "gemini"] {
         assert_eq!(cause(agent, "FAILED test_spend_limit: the account is disabled".into()), None);
+    }
+}
+
+#[test]
+fn the_last_message_that_names_an_outcome_is_the_answer() {
+    for (messages, answer) in [
+        (&["Which?\nOUTCOME: question", "Noted."][..], "Which?\nOUTCOME: question"),
+        (&["OUTCOME: blocked", "Fixed.\nOUTCOME: done", "Noted."], "Fixed.\nOUTCOME: done"),
+        (&["Half.\nOUTCOME: partial", "Noted."], "Half.\nOUTCOME: partial"),
+        (&["The outcome is open.", "Noted."], "Noted."),
+    ] {
+        let claude = |text| json!({"type": "assistant", "message": {"content": [{"type": "text", "text": text}]}});
+        let codex = |text| json!({"type": "item.completed", "item": {"type": "agent_message", "text": text}});
+        let gemini = |text| {
+            let message =
+                json!({"type": "message", "role": "assistant", "content": text, "delta": true});
+            format!("{message}\n{}", json!({"type": "tool_use", "tool_name": "save_memory"}))
+        };
+        let lines = |event: &dyn Fn(&'static str) -> String, end: Value| {
+            messages.iter().map(|text| event(text) + "\n").collect::<String>() + &end.to_string()
+        };
+        for (name, output) in [
+            (
+                "claude",
+                lines(&|it| claude(it).to_string(), json!({"type": "result", "result": "Noted."})),
+            ),
+            ("codex", lines(&|it| codex(it).to_string(), json!({"type": "turn.completed"}))),
+            ("gemini", lines(&gemini, json!({"type": "result", "status": "success"}))),
+        ] {
+            assert_eq!(
+                Summary::of(Agent::named(name), &output, "").answer(),
+                Some(answer),
+                "{name}"
+            );
+        }
     }
 }

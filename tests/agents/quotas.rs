@@ -7,6 +7,7 @@ use leasehold::domain::limit::UNTIL_OPENED;
 use leasehold::store::ops::{self, ClaimOutcome};
 use serde_json::{Value, json};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
+use testkit::polling::until;
 use testkit::replay::{plan, program};
 
 use crate::agents::support::{agent, assert_has, exits, refusal, run, show, work, work_once};
@@ -128,7 +129,7 @@ fn a_key_that_wins_over_the_login_is_named_and_holds_only_its_own_tasks() {
 
         run(bench, &["edit", "a", "--env", "ANTHROPIC_API_KEY="]);
         work(bench, &[]);
-        assert_eq!(show(bench, "a")["payers"], json!(["subscription"]));
+        assert_eq!(show(bench, "a")["status"], "completed");
         assert_eq!(show(bench, "b")["status"], "queued");
         run(bench, &["limit", "set", "claude", "--spend", "9"]);
         work(bench, &[]);
@@ -210,5 +211,105 @@ fn a_bound_that_cannot_hold_is_refused_or_warned_of() {
                 .run(r#"UPDATE workers SET advertised_capabilities = '["leasehold"]'"#);
             testkit::polling::check(warning().contains("too old"), "no warning")
         });
+    });
+}
+
+/// The recording `limit` without the work before its refusal, for a quota that resets in four days.
+fn refused(window: &str) -> String {
+    let reset = SystemClock.now() as i64 + 4 * 86_400;
+    format!(
+        r#"limit sed '2,4d; s/"outputTokens":[0-9]*/"outputTokens":0/g; s/"resetsAt":[0-9]*/"resetsAt":{reset}/; s/five_hour/{window}/'"#
+    )
+}
+
+/// The hours until the next probe of each closed limit, by its name.
+fn probes(bench: &Bench) -> Vec<(String, f64)> {
+    let limits: Vec<Value> =
+        serde_json::from_str(&run(bench, &["limit", "list", "--json"])).unwrap();
+    let probe = |limit: &Value| {
+        let hours = (limit["probe_at"].as_f64()? - SystemClock.now()) / 3600.0;
+        Some((limit["name"].as_str()?.to_owned(), hours.ceil()))
+    };
+    limits.iter().filter_map(probe).collect()
+}
+
+#[test]
+fn a_closed_quota_is_probed_until_the_provider_lifts_it() {
+    for (window, name) in [("seven_day", "claude"), ("seven_day_opus", "model:default@claude")] {
+        on_engines(|bench| {
+            plan(bench, &[&*refused(window); 5]);
+            let parked = agent(bench, "claude", &["--max-failures", "1"]);
+            let words = ["worker", "--allow-command", "claude", "-j", "1", "--until-empty"];
+            let mut worker = Worker::start(program(bench, &words), bench.log_file());
+            let make_due = || {
+                bench
+                    .place
+                    .raw()
+                    .run("UPDATE leasehold_limits SET probe_at = 1 WHERE probe_at > 1");
+                // A submit wakes the worker.
+                run(bench, &["add", "true"]);
+            };
+            for (attempts, hours) in [(1, 1.0), (2, 2.0), (3, 4.0), (4, 8.0), (5, 8.0)] {
+                if attempts > 1 {
+                    make_due();
+                }
+                until(|| {
+                    let task = bench.run(&parked);
+                    let is_parked = task.status == "retry_wait" && task.lease_attempts == attempts;
+                    is_parked.then_some(()).ok_or(format!("{task:?}"))
+                });
+                assert_eq!(probes(bench), [(name.to_owned(), hours)]);
+            }
+            let held = agent(bench, "claude", &[]);
+            make_due();
+            worker.leaves_with(0);
+            assert_eq!([&parked, &held].map(|id| bench.run(id).status), ["completed"; 2]);
+            assert_eq!(probes(bench), []);
+            bench.assert_consistent();
+        });
+    }
+}
+
+#[test]
+fn no_probe_runs_while_the_user_keeps_a_limit_closed() {
+    on_engines(|bench| {
+        plan(bench, &[&refused("seven_day")]);
+        agent(bench, "claude", &[]);
+        work_once(bench);
+        run(bench, &["limit", "close", "claude", "--until", "2d"]);
+        assert_eq!(probes(bench), []);
+    });
+}
+
+#[test]
+fn another_account_takes_a_parked_task_with_the_login_of_this_shell() {
+    on_sqlite(|bench| {
+        plan(bench, &[&refused("seven_day")]);
+        let id = agent(bench, "claude", &[]);
+        work_once(bench);
+        let mut edit = program(bench, &["edit", &id, "--account", "work"]);
+        exits(0, edit.env("CLAUDE_CONFIG_DIR", "/work-login"));
+        work(bench, &[]);
+        assert_eq!(bench.run(&id).status, "completed");
+        let environment = fs::read_to_string(bench.file("env.2")).unwrap();
+        assert_has(environment, "CLAUDE_CONFIG_DIR=/work-login");
+        assert!(limit(bench)["closed_until"].is_f64(), "the first account stays closed");
+
+        let own = agent(bench, "claude", &["--env", "CLAUDE_CONFIG_DIR=/old"]);
+        let edit = ["edit", &own, "--account", "work"];
+        assert_has(refusal(bench, &edit), "own CLAUDE_CONFIG_DIR selects the old one");
+        run(bench, &[&edit[..], &["--env", "CLAUDE_CONFIG_DIR=/new"]].concat());
+        let command = run(bench, &["add", "true"]);
+        assert_has(refusal(bench, &["edit", &command, "--account", "work"]), "moves coding agents");
+    });
+}
+
+#[test]
+fn a_login_alone_does_not_show_that_a_subscription_has_paid() {
+    on_sqlite(|bench| {
+        plan(bench, &[&format!("work {LOGIN}")]);
+        let id = agent(bench, "claude", &["--env", "CLAUDE_CODE_OAUTH_TOKEN=dummy"]);
+        work(bench, &[]);
+        assert_eq!(show(bench, &id)["payers"], json!([]));
     });
 }

@@ -46,7 +46,10 @@ fn denied_tools_and_killed_leftovers_need_attention() {
             &["denied", "work cat; sleep 600 &", "work cat; sleep 600 &", "work head -c 500"],
         );
         let tasks = [
-            (run(bench, &["submit", "claude", "--arg", "prompt=hi"]), "denied: Write, Bash"),
+            (
+                run(bench, &["submit", "claude", "--arg", "prompt=hi"]),
+                "denied: Write `a.txt`, Bash `python3",
+            ),
             (agent(bench, "claude", &[]), "was killed"),
             (agent(bench, "claude", &["--check", "true"]), "was killed"),
             (agent(bench, "claude", &[]), "no result"),

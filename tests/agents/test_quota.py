@@ -1,9 +1,20 @@
-"""A reserve holds by the usage that the real agents report."""
+"""Quotas and reserves hold by what the real agents report."""
 
 import json
 import os
 
-from real import MOCK, RepositoryTest, requests, run, show
+from real import MOCK, RepositoryTest, fault, requests, run, show, until
+
+
+def subscription(token="dummy"):
+    """The environment of a shell with a subscription. Only that has a quota."""
+    env = {**os.environ, "CLAUDE_CODE_OAUTH_TOKEN": token}
+    del env["ANTHROPIC_API_KEY"]
+    return env
+
+
+def models():
+    return [request["request"]["model"].split("-")[1] for request in requests()]
 
 
 class QuotaTest(RepositoryTest):
@@ -11,9 +22,7 @@ class QuotaTest(RepositoryTest):
         usage = MOCK / "usage.json"
         usage.write_text(json.dumps({"five_hour": {"percent": 23}, "seven_day": {"percent": 85}}))
         self.addCleanup(usage.unlink)
-        # Only a subscription has a quota.
-        env = {**os.environ, "CLAUDE_CODE_OAUTH_TOKEN": "dummy"}
-        del env["ANTHROPIC_API_KEY"]
+        env = subscription()
         agents = "claude", "codex"
         for agent in agents:
             run("limit", "set", agent, "3", "--reserve", "20%")
@@ -37,3 +46,35 @@ class QuotaTest(RepositoryTest):
         self.assertEqual(show("codex.1")["payers"], ["key"])
         for task in "claude.1", "codex.2":
             self.assertIn("billed to an API key", run("why", task))
+
+    def queue(self, **tasks):
+        """Queues a task for each name, with its model, and starts a worker that runs one at a time."""
+        for name, model in tasks.items():
+            run("agent", "claude", "--name", name, "--model", model, "script: say Hi", env=subscription())
+        run("start", "-j", "1", env=subscription())
+        self.addCleanup(run, "stop")
+
+    def test_the_limit_of_one_model_holds_only_its_tasks_until_they_are_moved(self):
+        fault("limit", window="seven_day_opus", model="opus")
+        self.queue(refused="opus", held="opus", easy="sonnet")
+        run("wait", "easy")
+        self.assertEqual(models(), ["opus", "sonnet"])
+        for words in ["report"], ["why", "refused"], ["why", "held"]:
+            self.assertIn("You've hit your Opus limit", " ".join(run(*words).split()))
+
+        run("edit", "refused", "--model", "sonnet")
+        run("wait", "refused")
+        run("edit", "held", "--account", "work", env=subscription("of-work"))
+        until(lambda: requests()[-1]["key"] == "Bearer of-work")
+
+    def test_a_reserve_sees_the_week_of_the_top_model(self):
+        usage = MOCK / "usage.json"
+        usage.write_text(json.dumps({"seven_day": {"percent": 40}, "top_model": {"percent": 85}}))
+        self.addCleanup(usage.unlink)
+        run("limit", "set", "claude", "1", "--reserve", "20%")
+        self.queue(first="fable", held="fable", easy="sonnet", last="sonnet")
+        run("wait", "last")
+        self.assertEqual(models(), ["fable", "sonnet", "sonnet"])
+        self.assertIn("85% of the week used, and 20% is reserved", run("why", "held"))
+        run("limit", "set", "claude", "--reserve", "10%")
+        run("wait", "held")

@@ -58,12 +58,9 @@ fn a_used_up_quota_parks_the_task_and_closes_the_limit_for_all() {
         let list = printed(bench, &["list"]);
         assert!(list.contains("parked until"), "{list}");
         let why = printed(bench, &["why", "review"]);
-        assert!(why.contains("parked: usage limit of Claude Code"), "{why}");
+        assert!(why.contains("parked: You've hit your limit"), "{why}");
         let limits = printed(bench, &["limit", "list"]);
-        assert!(
-            limits.contains("until ") && limits.contains("usage limit of Claude Code"),
-            "{limits}"
-        );
+        assert!(limits.contains("until ") && limits.contains("You've hit your limit"), "{limits}");
         // Only tasks of the same kind wait for the limit.
         let second = submit(bench, "claude", &[]);
         let other = submit(bench, "codex", &[]);

@@ -77,6 +77,28 @@ fn only_an_instructed_agent_can_be_blocked() {
 }
 
 #[test]
+fn work_in_a_nested_repository_is_named() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            "git init -qb main ~/library; (cd ~/library; echo code >code; git add .; {COMMIT} -m start)
+             git -c protocol.file.allow=always submodule -q add ~/library library
+             echo own >.gitignore; git add .; {COMMIT} -m library"
+        ));
+        for (script, nested) in [
+            ("git init -q inner; touch inner/work", Some("inner")),
+            ("git worktree add -q --detach own/tree; touch x", Some("own/tree")),
+            ("echo more >>library/code; touch x", Some("library")),
+            ("git init -q own/download; touch x library/built", None),
+        ] {
+            let warning = nested.map(|name| {
+                format!("its work in the nested repository {name} is not on the branch, and stays in its worktree")
+            });
+            assert_eq!(repo.agent("t", &[], script), warning.unwrap_or_default());
+        }
+    });
+}
+
+#[test]
 fn doubtful_work_needs_attention_and_the_output_of_the_check_does_not() {
     in_repo(|repo| {
         repo.sh(&format!(

@@ -116,7 +116,7 @@ fn a_submodule_that_the_checkout_lacks_stays_empty_and_unchanged() {
 fn a_nested_repository_keeps_the_tree() {
     in_repo(|repo| {
         let tree = repo.complete("t", &[], "git init -q nested; touch nested/work x");
-        assert_has(tree.kept_reason.unwrap(), "nested");
+        assert_eq!(tree.kept_reason.unwrap(), "work in the nested repository nested");
         assert_eq!(repo.changes("leasehold/t"), "A x");
     });
 }

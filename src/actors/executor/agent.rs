@@ -7,7 +7,7 @@ use crate::actors::services::Services;
 use crate::agents::instruction::without_subject;
 use crate::agents::{
     Agent, Briefing, Circumstances, MissingCost, Summary, Surroundings, Unchecked, Verdict,
-    contains_home, probe_path,
+    contains_home, probe_path, recap,
 };
 use crate::config::host_name;
 use crate::domain::agent_options::Access;
@@ -15,10 +15,12 @@ use crate::domain::batch::is_batch_limit;
 use crate::domain::capability::{REJECTED, host_of_worker};
 use crate::domain::compat::stored_text;
 use crate::domain::ending::{Cost, Ending, rounded_usd, storable};
+use crate::domain::erased::Sort;
 use crate::domain::json::{self, Value};
 use crate::domain::kinds::COMMAND;
 use crate::domain::limit::used;
 use crate::domain::merge::REPAIR_LIMIT;
+use crate::domain::model_limit::is_model_limit;
 use crate::domain::payer::Payer;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::run::{Attempt, ClaimedTask};
@@ -29,8 +31,8 @@ use crate::execution::LaunchFailure;
 use crate::guardian::TaskDir;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    AgentReport, AgentRun, AttemptEnd, Conversation, Outcome, agent_result, find_conversation,
-    find_task, list_limits, task_history,
+    AgentReport, AgentRun, AttemptEnd, Conversation, Outcome, agent_result, conversation_of,
+    find_conversation, find_task, list_limits, task_history,
 };
 use crate::store::{HistoryEntry, JsonText, Run, StoreUrl};
 use crate::studio;
@@ -46,10 +48,16 @@ pub(super) async fn brief(
     let lacks_directory = settings.cwd.is_none() && settings.access() >= Some(Access::Edit);
     if let Some(id) = &briefing.options.reply_to {
         let conversation = services.read(|| find_conversation(id.clone())).await;
-        let why = "there is no session to reply to, since the first task never began one";
-        let conversation = conversation.ok_or_else(|| LaunchFailure::Final(why.into()))?;
-        settings.cwd.get_or_insert(conversation.directory);
-        briefing.session = Some(conversation.session);
+        if let Some(conversation) = &conversation {
+            settings.cwd.get_or_insert(conversation.directory.clone());
+        }
+        if settings.options().new_session {
+            briefing.earlier_turns = Some(earlier_turns(services, &task.id).await);
+        } else {
+            let why = "there is no session to reply to, since the first task never began one";
+            let conversation = conversation.ok_or_else(|| LaunchFailure::Final(why.into()))?;
+            briefing.session = Some(conversation.session);
+        }
         let parent = services
             .read(|| find_task(task.id.clone()))
             .await
@@ -92,6 +100,30 @@ pub(super) async fn brief(
     Ok(briefing)
 }
 
+/// The prompts and answers before a reply, as text for a new session.
+async fn earlier_turns(services: &Services, reply_id: &str) -> String {
+    let mut tasks = Vec::new();
+    for id in services.read(|| conversation_of(reply_id.to_owned())).await {
+        tasks.extend(services.read(|| find_task(id.clone())).await);
+    }
+    tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at));
+    let mut turns = Vec::new();
+    for task in tasks.iter().take_while(|task| task.id != reply_id) {
+        let result = services.read(|| agent_result(task.id.clone())).await;
+        // The user has taken that message back.
+        if task.state() == Some(Status::Cancelled) && result.session.is_none() {
+            continue;
+        }
+        let args = task.action_args.value();
+        let prompt = args.as_object().and_then(|args| args.get("prompt")?.as_str());
+        turns.push(recap::Exchange {
+            prompt: prompt.unwrap_or_default().into(),
+            answer: result.answer,
+        });
+    }
+    recap::of(&turns)
+}
+
 /// The briefing of a task that is no coding agent. Its experiments may have been interrupted too.
 pub(super) async fn brief_command(
     services: &Services,
@@ -128,7 +160,7 @@ fn ends_attempt(entry: &HistoryEntry) -> bool {
 
 /// Why an attempt ended and whether it missed its contract, unless it never got to the work.
 fn retry_reason(entry: &HistoryEntry) -> Option<(String, bool)> {
-    let is_idle = [ReasonCode::START_FAILED, ReasonCode::SESSION_LOST]
+    let is_idle = [ReasonCode::START_FAILED, ReasonCode::SESSION_LOST, ReasonCode::MODEL_LIMIT]
         .map(ReasonCode::as_str)
         .contains(&&*entry.reason_code);
     if is_idle || entry.outage().is_some() || !ends_attempt(entry) {
@@ -167,6 +199,8 @@ pub(super) struct Ended<'a> {
     /// The agent that has failed inside `li`. A step of a flow may use another one than its task.
     pub behind_li: Option<&'static Agent>,
     pub payer: Option<Payer>,
+    /// Whether the task has called `leasehold park`.
+    pub has_asked_for_pause: bool,
 }
 
 impl Ended<'_> {
@@ -208,7 +242,9 @@ impl Ended<'_> {
             },
             payer: self.payer.map(|payer| payer.as_str().into()),
         };
-        let mut report = AgentReport { run, conversation, closes: None };
+        let is_out_of_quota =
+            matches!(outcome, Outcome::Parked { .. }) && !self.has_asked_for_pause;
+        let mut report = AgentReport { run, conversation, closes: None, is_out_of_quota };
         let Outcome::Ended(ending) = outcome else { return report };
         let (earlier, limits) =
             (services.read(|| agent_result(attempt.task_id.clone())).await, self.limits());
@@ -309,10 +345,10 @@ impl Ended<'_> {
     /// program, or else all that it uses.
     pub fn limits(&self) -> Vec<String> {
         let needs = self.task.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
-        // The caps of Studio, of a batch and of repairs stand for no account.
+        // The caps of Studio, of a batch and of repairs stand for no account, and neither does the limit of one model.
         let uses: Vec<String> = used(needs)
             .filter(|name| !name.starts_with(studio::PREFIX) && !is_batch_limit(name))
-            .filter(|name| !name.starts_with(REPAIR_LIMIT))
+            .filter(|name| !name.starts_with(REPAIR_LIMIT) && !is_model_limit(name))
             .map(str::to_owned)
             .collect();
         if let Some(agent) = self.behind_li

@@ -376,6 +376,10 @@ pub(crate) fn outcome_of(services: &Services, result: &Result<TaskEnd, LaunchFai
             | LaunchFailure::Unprepared(what),
         ) => start_failed(what),
         Err(LaunchFailure::Billed(why)) => Outcome::Requeued(Reason::new(ReasonCode::ACCOUNT, why)),
+        Err(LaunchFailure::ModelLimit(name)) => Outcome::Requeued(Reason::new(
+            ReasonCode::MODEL_LIMIT,
+            format!("not started, since the limit {name} is closed"),
+        )),
         Err(LaunchFailure::Final(why)) => failed(ReasonCode::NOT_RETRYABLE, why),
         Err(LaunchFailure::GuardianLost) => Outcome::Lost { loss: Loss::Guardian, max },
         Err(LaunchFailure::Unkillable(pids)) => unkillable(pids),

@@ -8,7 +8,7 @@ use tracing::{info, warn};
 
 use super::agent::Ended;
 use super::usage::Meter;
-use super::{bounds, host, outage};
+use super::{bounds, host, models, outage};
 use crate::actors::services::Services;
 use crate::agents::{AccountState, Agent, Cause, Summary, UsageLimit, end_of_limit, li};
 use crate::config::host_name;
@@ -18,6 +18,7 @@ use crate::domain::ending::{EndedBy, Usage};
 use crate::domain::json;
 use crate::domain::kinds::need_li;
 use crate::domain::limit::LONGEST_PAUSE;
+use crate::domain::model_limit;
 use crate::domain::notation;
 use crate::domain::reason::ReasonCode;
 use crate::domain::run::Attempt;
@@ -30,7 +31,7 @@ use crate::store::ops::{
     AgentReport, AttemptEnd, KeepHome, Outcome, agent_result, find_settings, find_task,
     task_history,
 };
-use crate::store::{Lane, StoredOutput};
+use crate::store::{HistoryEntry, Lane, StoredOutput};
 
 /// How much of the end of each output is read. The last events of an agent fit into it.
 const END: u64 = 256 << 10;
@@ -139,6 +140,7 @@ pub(super) async fn look(
         has_resumed: can_resume && seen.has_resumed,
         behind_li: seen.li.as_ref().and_then(|li| Agent::named(li.agent.as_deref()?)),
         payer: account.payer,
+        has_asked_for_pause: seen.wish.is_some(),
     };
     let now = services.clock.now();
     let mut is_for_others = false;
@@ -228,13 +230,27 @@ async fn parked(
     let until = until.unwrap_or(now + UNKNOWN_PAUSE).clamp(now + shortest, now + LONGEST_PAUSE);
     info!(until, what, "parked");
     let why = ended.behind_li.map(|agent| format!("{}: ", agent.name)).unwrap_or_default() + &what;
-    Some(Outcome::Parked { until, why, closes: ended.limits() })
+    let closes = if seen.wish.is_none() && ended.summary.is_limited_by_model() {
+        Vec::from_iter(limit_of_model(services, ended).await)
+    } else {
+        ended.limits()
+    };
+    Some(Outcome::Parked { until, why, closes })
+}
+
+/// The model of a script or a flow is unknown, so such a task is parked without closing a limit.
+async fn limit_of_model(services: &Services, ended: &Ended<'_>) -> Option<String> {
+    let account = ended.limits().into_iter().next()?;
+    let (kind, args) = (&ended.task.action_kind, ended.task.action_args.value());
+    let model = models::requested(services, kind, args.as_object()?, ended.settings).await?;
+    Some(model_limit::name(&account, &model))
 }
 
 async fn may_park(services: &Services, ended: &Ended<'_>) -> bool {
     let history = services.read(|| task_history(ended.task.id.clone())).await;
     let parked = history.iter().filter(|entry| entry.reason_code == ReasonCode::PARKED.as_str());
-    parked.filter(|entry| entry.outage().is_none()).count() < MOST_PARKED
+    let is_probe = |entry: &HistoryEntry| entry.refused_probes() > Some(0);
+    parked.filter(|entry| entry.outage().is_none() && !is_probe(entry)).count() < MOST_PARKED
 }
 
 /// What an ended attempt has left in its directory and in that of its task.

@@ -89,6 +89,7 @@ pub(super) async fn set_up(
     let needs = task.required_capabilities.as_deref().unwrap_or_default();
     if limit::used(needs).next().is_some() {
         Box::pin(bounds::admit(services, &task, &settings)).await?;
+        Box::pin(super::models::admit(services, &task, &settings)).await?;
     }
     let worktree = worktrees::open(services, &task, &mut settings).await?;
     let mut briefing = match services.config.launch.adapters.is_agent(&task.action_kind) {

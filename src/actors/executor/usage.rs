@@ -13,7 +13,9 @@ use crate::actors::services::Services;
 use crate::actors::services::patience::until_answered;
 use crate::agents::{AccountState, Agent, Cause, Summary, codex_home, rollout};
 use crate::domain::limit::{LONGEST_PAUSE, used};
+use crate::domain::model_limit::is_model_limit;
 use crate::domain::payer::Payer;
+use crate::domain::quota::WeeklyUsage;
 use crate::domain::run::Attempt;
 use crate::domain::settings::TaskSettings;
 use crate::environment::{Variables, of_task};
@@ -21,7 +23,7 @@ use crate::guardian::{AttemptDir, LogStream, TaskDir};
 use crate::launch::agent::bill;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    AccountWorks, Operation, RecordBill, RecordUsage, find_settings, find_task,
+    AccountWorks, Operation, RecordBill, RecordModelUsage, RecordUsage, find_settings, find_task,
 };
 use crate::store::{Lane, Run, StoreError};
 
@@ -56,10 +58,21 @@ struct Reading {
     started_at: Option<SystemTime>,
     /// By the name of the agent. A flow may run several.
     accounts: Vec<(&'static str, AccountState)>,
-    /// Who pays according to the task's environment.
+    /// Who is billed according to the task's environment.
     predicted: Option<Payer>,
-    /// Whether the provider has accepted the account.
-    is_accepted: bool,
+    /// The model that the task asks for, if that has a quota of its own.
+    model: Option<String>,
+    response: Response,
+}
+
+/// How far the provider has accepted an attempt.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Response {
+    #[default]
+    Unknown,
+    /// The login works, but a quota is used up.
+    OutOfQuota,
+    Answered,
 }
 
 /// Reads the account of one attempt.
@@ -69,6 +82,8 @@ pub(super) struct Meter {
     kind: String,
     /// The agent that is the task's own program.
     agent: Option<&'static Agent>,
+    /// The agent whose output it writes, with the words of its command.
+    format: Option<(&'static Agent, Vec<String>)>,
     limits: Vec<String>,
     settings: TaskSettings,
     recorded: Reading,
@@ -85,8 +100,11 @@ impl Meter {
         let (kind, limits) = (task.action_kind.clone(), used(needs).map(str::to_owned).collect());
         let (args, adapters) = (task.action_args.value(), &services.config.launch.adapters);
         let agent = args.as_object().and_then(|args| adapters.direct_agent(&kind, args));
+        let format = args.as_object().and_then(|args| {
+            Some((adapters.agent_of(&kind, args)?, adapters.words_of(&kind, args)))
+        });
         let recorded = Reading::default();
-        Meter { attempt: attempt.clone(), kind, agent, limits, settings, recorded }
+        Meter { attempt: attempt.clone(), kind, agent, format, limits, settings, recorded }
     }
 
     /// Stores the final readings of an ended attempt and returns one, preferring a billed account.
@@ -96,9 +114,14 @@ impl Meter {
         summary: &Summary,
         has_succeeded: bool,
     ) -> AccountState {
-        let is_limited = summary.failure().is_some_and(|it| it.cause == Cause::UsageLimit);
-        let is_accepted = has_succeeded || is_limited || summary.has_answered();
-        self.record(services, Some((summary.account, is_accepted))).await;
+        let response = if summary.failure().is_some_and(|it| it.cause == Cause::UsageLimit) {
+            Response::OutOfQuota
+        } else {
+            Response::Unknown
+        };
+        let has_answer = has_succeeded || summary.has_answered();
+        let response = if has_answer { Response::Answered } else { response };
+        self.record(services, Some((summary.account, response))).await;
         let Reading { accounts, predicted, .. } = self.recorded;
         let state = accounts.into_iter().map(|(_, state)| state).max_by_key(|state| state.payer);
         let state = state.unwrap_or(summary.account);
@@ -111,7 +134,11 @@ impl Meter {
     }
 
     /// Stores new readings. `ended` is from the whole output, if that was read. Returns whether to poll again.
-    async fn record(&mut self, services: &Services, ended: Option<(AccountState, bool)>) -> bool {
+    async fn record(
+        &mut self,
+        services: &Services,
+        ended: Option<(AccountState, Response)>,
+    ) -> bool {
         let (meter, slots) = (self.clone(), services.slot_paths());
         let worker = variables(&services.config.launch);
         let read = off_thread(move || meter.read(&slots, worker, ended));
@@ -123,24 +150,30 @@ impl Meter {
             if limits.is_empty() || self.recorded.accounts.contains(&(agent, state)) {
                 continue;
             }
-            if let Some(mut usage) = state.weekly_usage.filter(|usage| usage.resets_at > at) {
-                usage.resets_at = usage.resets_at.min(at + LONGEST_PAUSE);
-                let (limits, started_at) = (limits.clone(), at - elapsed.as_secs_f64());
-                store(services, RecordUsage { limits, usage, started_at, at }).await;
+            let started_at = at - elapsed.as_secs_f64();
+            if let Some(usage) = current(state.weekly_usage, at) {
+                store(services, RecordUsage { limits: limits.clone(), usage, started_at, at })
+                    .await;
+            }
+            if let Some((usage, model)) = current(state.model_usage, at).zip(reading.model.clone())
+            {
+                let limits = limits.iter().map(|(name, _)| name.clone()).collect();
+                store(services, RecordModelUsage { limits, model, usage, started_at, at }).await;
             }
             let Some(payer) = state.payer.filter(|payer| payer.is_billed()) else { continue };
             let is_extra = payer == Payer::ExtraUsage;
             let until = state.exhausted_until.filter(|_| is_extra);
             let until = until.map(|until| until.min(at + LONGEST_PAUSE));
             // If the bill was predicted, each affected task is held at launch, so the limit can stay open.
-            if is_extra || !reading.predicted.is_some_and(Payer::is_billed) {
+            if is_extra || reading.predicted.is_none() {
                 let limits = limits.into_iter().map(|(name, _)| name).collect();
                 store(services, RecordBill { limits, payer, until }).await;
             }
         }
-        if reading.is_accepted && !self.recorded.is_accepted && !self.limits.is_empty() {
+        if reading.response > self.recorded.response && !self.limits.is_empty() {
             let (limits, task_id) = (self.limits.clone(), self.attempt.task_id.clone());
-            store(services, AccountWorks { limits, task_id, at }).await;
+            let has_quota = reading.response == Response::Answered;
+            store(services, AccountWorks { limits, task_id, has_quota, at }).await;
         }
         self.recorded = reading;
         true
@@ -150,6 +183,7 @@ impl Meter {
     fn limits_of(&self, agent: &str) -> Vec<(String, bool)> {
         let accounts = [self.settings.account.as_deref(), Some(&self.kind), Some(agent)];
         let own = self.limits.iter().filter(|name| *name == agent || Agent::named(name).is_none());
+        let own = own.filter(|name| !is_model_limit(name));
         own.map(|name| (name.clone(), accounts.contains(&Some(name)))).collect()
     }
 
@@ -158,7 +192,7 @@ impl Meter {
         &self,
         slots: &[PathBuf],
         worker: Variables,
-        ended: Option<(AccountState, bool)>,
+        ended: Option<(AccountState, Response)>,
     ) -> Reading {
         let (Attempt { task_id, attempt }, cwd) = (&self.attempt, self.settings.cwd.as_deref());
         let found = slots.iter().find_map(|slot| {
@@ -185,16 +219,33 @@ impl Meter {
         let accounts = [("claude", whole.or(Some(tail.account))), ("codex", codex)];
         let accounts = accounts.into_iter().filter_map(|(name, state)| Some((name, state?)));
         let accounts: Vec<_> = accounts.filter(|(_, it)| *it != AccountState::default()).collect();
-        let predict = || bill(self.agent?, &self.settings, worker).payer();
+        let has_model_usage = accounts.iter().any(|(_, it)| it.model_usage.is_some());
+        let model = self.format.as_ref().filter(|_| has_model_usage).map(|(agent, command)| {
+            agent.requested_model(command, &self.settings, &of_task(&self.settings, worker.clone()))
+        });
+        let is_exhausted = accounts.iter().any(|(_, it)| it.exhausted_until.is_some());
+        let response = match ended {
+            Some((_, Response::Unknown)) if is_exhausted => Response::OutOfQuota,
+            Some((_, response)) => response,
+            None if tail.has_answered() => Response::Answered,
+            None => Response::Unknown,
+        };
+        let predict = || bill(self.agent?, &self.settings, worker).billed_to();
         Reading {
             started_at,
             predicted: self.recorded.predicted.or_else(predict),
-            is_accepted: ended.map_or(tail.has_answered(), |(_, is_accepted)| {
-                is_accepted || accounts.iter().any(|(_, it)| it.exhausted_until.is_some())
-            }),
+            model,
+            response,
             accounts,
         }
     }
+}
+
+/// A reading whose week is not over.
+fn current(usage: Option<WeeklyUsage>, now: f64) -> Option<WeeklyUsage> {
+    let mut usage = usage.filter(|usage| usage.resets_at > now)?;
+    usage.resets_at = usage.resets_at.min(now + LONGEST_PAUSE);
+    Some(usage)
 }
 
 async fn store<T>(services: &Services, record: T)

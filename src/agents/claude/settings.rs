@@ -18,6 +18,7 @@ pub(crate) const PROJECT_FILES: [&str; 2] =
 const WEB_TOOLS: [&str; 2] = ["WebFetch", "WebSearch"];
 /// The second covers `git -C DIR stash`.
 const STASH: [&str; 2] = ["Bash(git stash:*)", "Bash(git -C * stash*)"];
+pub(super) const ENTER_WORKTREE: &str = "EnterWorktree";
 
 /// `given` has the values of the user's own `--settings`.
 pub(super) fn access_flags(
@@ -57,6 +58,9 @@ pub(super) fn access_flags(
     if access != Access::Full {
         offer_web_tools(&mut settings, briefing);
     }
+    if briefing.has_worktree {
+        deny_worktrees(&mut settings);
+    }
     // The tree has the committed version of these files, or what an earlier turn has made of it.
     for file in PROJECT_FILES.iter().filter(|_| briefing.has_worktree) {
         let found = read(file, &here.submitted_in).unwrap_or_default();
@@ -87,6 +91,17 @@ pub(super) fn access_flags(
     flags.extend(here.directory_flags());
     flags.extend(["--settings".into(), settings.to_string()]);
     Ok(flags)
+}
+
+/// Claude Code creates its worktrees in the user's checkout, where no commit of the task would find the work.
+fn deny_worktrees(settings: &mut Value) {
+    // No rule covers a subagent whose own definition asks for a worktree. This hook makes its start fail.
+    let refuse = "echo 'This task already has a worktree. Do the work in it, without isolation.' >&2; exit 2";
+    let denial = json!({
+        "permissions": { "deny": [ENTER_WORKTREE, "Agent(isolation:worktree)"] },
+        "hooks": { "WorktreeCreate": [{ "hooks": [{ "type": "command", "command": refuse }] }] },
+    });
+    merge(settings, denial);
 }
 
 fn allow_work(settings: &mut Value, briefing: &Briefing) {

@@ -87,6 +87,8 @@ impl Calls {
         let (old, new) = (self.claude_account, summary.account);
         self.claude_account = AccountState {
             weekly_usage: new.weekly_usage.or(old.weekly_usage),
+            // The steps of a flow may use different models.
+            model_usage: None,
             payer: new.payer.max(old.payer),
             exhausted_until: new.exhausted_until.or(old.exhausted_until),
         };

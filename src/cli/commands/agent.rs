@@ -14,7 +14,7 @@ use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
 use leasehold::domain::status::Status;
-use leasehold::internal::{set_project_check, set_use_reserve, take_in_base};
+use leasehold::internal::{set_project_check, set_use_reserve, start_new_session, take_in_base};
 use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Selection, Spec};
 
@@ -112,6 +112,11 @@ pub(crate) struct Reply {
     /// The agent is told what has changed, and resolves any conflict. A reply to stacked work always does this.
     #[arg(long)]
     update_base: bool,
+    /// Continue in a new session, as when the old one is lost or full
+    ///
+    /// The agent gets the earlier prompts and answers, and works on the same branch.
+    #[arg(long)]
+    new_session: bool,
     #[command(flatten)]
     shell: ShellOption,
     /// A name for the reply [default: that of the task]
@@ -463,6 +468,9 @@ impl Reply {
                 "--update-base updates a worktree, and {} has none",
                 self.task
             )));
+        }
+        if self.new_session {
+            start_new_session(&mut task.settings);
         }
         set_use_reserve(&mut task.settings, self.reserve.read()?);
         agent_kinds::check(&task).map_err(Failure::Refused)?;

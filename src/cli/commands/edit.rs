@@ -2,23 +2,24 @@
 
 use std::process::ExitCode;
 
+use leasehold::agents::Agent;
 use leasehold::client::{ChangeReport, Found};
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::environment::Snapshot;
-use leasehold::internal::set_use_reserve;
+use leasehold::internal::{AccountMove, set_use_reserve};
 use leasehold::types::Batch;
-use leasehold::{Config, Draft, Patch, Queue};
+use leasehold::{Config, Draft, NewTask, Patch, Queue};
 
 use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::editor::{self, Changes};
 use crate::cli::args::quota::UseReserve;
 use crate::cli::args::selection::{self, SubmitterOption};
-use crate::cli::args::settings::warn_if_shared;
+use crate::cli::args::settings::{variables, warn_if_shared};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
-use crate::cli::args::{each, environment, tasks};
+use crate::cli::args::{agent_kinds, each, environment, limits, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::queued::warn_of_hosts;
@@ -29,7 +30,11 @@ Examples:
   leasehold edit train               opens the command in $EDITOR
   leasehold edit train --after 0s    starts it now
   leasehold edit sweep --timeout 4h
-  leasehold edit train -- ./train.sh --epochs 5";
+  leasehold edit train -- ./train.sh --epochs 5
+  CLAUDE_CONFIG_DIR=~/.claude-work leasehold edit todo --account work";
+
+const NO_SAVED_LOGIN: &str = "only the limit has changed: without a saved environment, a task has its worker's login; \
+                              select another with --env, as in --env CLAUDE_CONFIG_DIR=DIR";
 
 /// Change waiting tasks, or extend a timeout
 ///
@@ -54,6 +59,11 @@ pub(crate) struct Edit {
     /// Replace the saved environment with that of this shell
     #[arg(long)]
     refresh_env: bool,
+    /// Move coding agents to another account: its limit, and the login and keys of this shell
+    ///
+    /// The limit is created if it is missing. A parked task starts at once. It keeps its branch, but may need a new session.
+    #[arg(long, value_name = "LIMIT")]
+    account: Option<String>,
     #[command(flatten)]
     reserve: UseReserve,
     #[command(flatten)]
@@ -77,13 +87,14 @@ impl Edit {
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
         selection::warn_of_names(&queue, &tasks).await;
         let capped = self.batches_to_cap(&queue).await?;
-        let code = match patch.is_none() && !self.refresh_env && !self.reserve.read()? {
-            true if capped.is_empty() => {
-                self.in_editor(&queue).await.map(|()| ExitCode::SUCCESS)?
-            }
-            true => ExitCode::SUCCESS,
-            false => self.change(&queue, patch).await?,
-        };
+        let has_changes =
+            patch.is_some() || self.refresh_env || self.account.is_some() || self.reserve.read()?;
+        let mut code = ExitCode::SUCCESS;
+        if has_changes {
+            code = self.change(&queue, patch).await?;
+        } else if capped.is_empty() {
+            self.in_editor(&queue).await?;
+        }
         // Last, since a higher cap starts tasks that the other changes must reach first.
         for (batch, count) in capped {
             let tracker = Tracker::of_change("capping", "capped");
@@ -98,8 +109,12 @@ impl Edit {
     async fn change(&self, queue: &Queue, patch: Option<Patch>) -> Result<ExitCode, Failure> {
         let mut snapshots = Vec::new();
         let tracker = Tracker::of_change("changing", "changed");
-        let report =
-            self.update(&tracker.on(queue), &patch.unwrap_or_default(), &mut snapshots).await;
+        let patch = patch.unwrap_or_default();
+        let mut account = self.account_move(queue).await?;
+        let report = self.update(&tracker.on(queue), &patch, &mut snapshots, &mut account).await;
+        if let Some(account) = account {
+            account.finish().await;
+        }
         queue.release(snapshots.into_iter().filter_map(|(_, snapshot)| snapshot)).await;
         drop(tracker);
         let ChangeReport { changed, skipped, left_out, warnings, .. } = report?;
@@ -116,6 +131,19 @@ impl Edit {
             out::print(&format!("{count}changed\n"))?;
         }
         Ok(selection::report("changed", &skipped, &left_out))
+    }
+
+    async fn account_move<'a>(
+        &'a self,
+        queue: &'a Queue,
+    ) -> Result<Option<AccountMove<'a>>, Failure> {
+        let Some(account) = &self.account else { return Ok(None) };
+        let slots = limits::known().into_iter().find(|(name, _)| name == account);
+        queue.make_limit(account, slots.and_then(|(_, slots)| slots)).await?;
+        let mut caller = environment::caller();
+        let given = variables(&self.changes.settings.variables)?;
+        caller.extend(given.into_iter().map(|(name, value)| (name.into(), value.into())));
+        Ok(Some(AccountMove::new(queue, account, caller)))
     }
 
     /// The batches that `--max-parallel` applies to, each with its number.
@@ -140,7 +168,9 @@ impl Edit {
         queue: &Queue,
         patch: &Patch,
         snapshots: &mut Vec<(Variables, Option<Snapshot>)>,
+        account: &mut Option<AccountMove<'_>>,
     ) -> Result<ChangeReport, Failure> {
+        let mut lacks_login = false;
         let (mut checks, uses_reserve) = (editor::Checks::default(), self.reserve.read()?);
         let finish = |draft: &mut Draft| {
             checks.run(draft).map_err(Stop::Check)?;
@@ -160,11 +190,26 @@ impl Edit {
                     }
                 }
             }
+            if let Some(account) = account {
+                let Some(agent) = agent_of(&draft.task) else {
+                    let kind = &draft.task.app.action_kind;
+                    let why = format!(
+                        "--account moves coding agents, and this is a task of the kind {kind}"
+                    );
+                    return Err(Stop::Check(Failure::Refused(why)));
+                };
+                lacks_login |= !account.apply(&mut draft.task, agent)?;
+            }
             Ok(())
         };
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
         match queue.update_many_with(&tasks, patch, finish).await {
-            Ok(report) => Ok(report),
+            Ok(mut report) => {
+                if lacks_login && self.changes.settings.variables.is_empty() {
+                    report.warnings.push(NO_SAVED_LOGIN.into());
+                }
+                Ok(report)
+            }
             Err(Stop::Check(failure)) => Err(failure),
             Err(Stop::Queue(error)) => selection::explained(queue, Err(error)).await,
         }
@@ -195,6 +240,11 @@ impl Edit {
         .await;
         saved.close(result)
     }
+}
+
+fn agent_of(task: &NewTask) -> Option<&'static Agent> {
+    let of_kind = agent_kinds::find(&task.app.action_kind).map(|(_, agent)| agent);
+    of_kind.or_else(|| Agent::of_task(&task.app.action_kind, &task.app.args))
 }
 
 /// What a saved environment depends on: the names of a task's own variables, and whether it has a worktree.

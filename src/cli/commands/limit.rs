@@ -259,10 +259,14 @@ const COLUMNS: &[Column<Row>] = &[
             row.quota.as_ref().and_then(|quota| Some(format!("{}%", quota.reserve_percent?))),
         )
     }),
-    ("CLOSED", |row| match row.closed_until {
-        _ if let Some(at) = row.probe_at => format!("next probe {}", text::short_time(at)),
-        Some(until) if until >= UNTIL_OPENED => "until opened".into(),
-        until => text::or_none(until.map(|until| format!("until {}", text::short_time(until)))),
+    ("CLOSED", |row| {
+        let probe = row.probe_at.map(|at| format!("next probe {}", text::short_time(at)));
+        let Some(until) = row.closed_until else { return text::or_none(probe) };
+        if until >= UNTIL_OPENED {
+            return probe.unwrap_or_else(|| "until opened".into());
+        }
+        let probe = probe.map(|probe| format!(", {probe}")).unwrap_or_default();
+        format!("until {}{probe}", text::short_time(until))
     }),
     ("REASON", |row| {
         // The reason of a quota is too long for a column, and follows the table.

@@ -8,6 +8,7 @@ pub(crate) mod host_name;
 pub(crate) mod known_hosts;
 pub mod limit;
 pub mod missed;
+pub(crate) mod model_limit;
 pub(crate) mod obstacles;
 pub mod outage;
 pub mod pause;

@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::limit::{Limit, UNTIL_OPENED};
+use super::model_limit::is_model_limit;
 use super::payer::Payer;
 use super::standing::Standing;
 use crate::domain::text::timestamp;
@@ -146,12 +147,17 @@ impl Quota {
 
     /// Whether attempts run one at a time, because the limit has a reserve and its usage is unknown.
     pub(crate) fn is_probing(&self) -> bool {
-        self.reserve_percent.is_some() && self.used_percent.is_none()
+        self.has_own_reserve() && self.used_percent.is_none()
     }
 
     /// Whether billed attempts are refused. A reserve without a spending bound would leave their cost unlimited.
     pub(crate) fn refuses_bills(&self) -> bool {
-        self.reserve_percent.is_some() && self.spend_usd.is_none()
+        self.has_own_reserve() && self.spend_usd.is_none()
+    }
+
+    /// The limit of a model only mirrors the reserve of its account, whose limit deals with bills and unknown usage.
+    fn has_own_reserve(&self) -> bool {
+        self.reserve_percent.is_some() && !is_model_limit(&self.name)
     }
 
     /// If a bound is reached, returns when attempts can start again, in Unix seconds, and the reason. If that time is unknown,
@@ -237,6 +243,9 @@ impl Quota {
 
     /// The caveats of the bounds, for a limit with this many slots.
     pub fn caveats(&self, slots: Option<i32>) -> Vec<String> {
+        if is_model_limit(&self.name) {
+            return Vec::new();
+        }
         let tasks = slots.map_or("any number of running tasks".into(), |slots| {
             plural(slots.unsigned_abs(), "running task")
         });

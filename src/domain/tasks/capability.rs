@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use super::{merge, paths, worktree};
 use crate::domain::scheduling::host_name::HostName;
+use crate::domain::scheduling::model_limit::is_model_limit;
 use crate::domain::scheduling::{gpus, limit, resources, stagger};
 
 pub(crate) const OPTION_PREFIX: &str = "leasehold:option:";
@@ -109,6 +110,7 @@ pub(crate) fn is_derived(token: &str) -> bool {
         .contains(&token)
         || token.starts_with(&host_token(""))
         || token.starts_with(&studio_token(""))
+        || limit::of_token(token).is_some_and(is_model_limit)
         || gpus::of_token(token).is_some()
         || resources::of_token(token).is_some()
         || stagger::of_token(token).is_some()

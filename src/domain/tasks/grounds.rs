@@ -60,6 +60,12 @@ pub(crate) struct Grounds {
     /// The limits that it has closed when it was parked.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub closed: Vec<String>,
+    /// Present if a provider's quota has parked it: how many of its attempts in a row have found that quota still closed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refused_probes: Option<u32>,
+    /// Whether it is a reply whose session is gone.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_session_lost: bool,
     /// Present if its model has not answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outage: Option<Outage>,

@@ -77,6 +77,9 @@ pub struct TaskOptions {
     pub(crate) use_reserve: bool,
     /// Whether this turn takes in the new commits of its base branch. A `Spec` cannot set it, and replies drop it.
     pub(crate) update_base: bool,
+    /// Whether this reply starts a new session, which is told the conversation so far. A `Spec` cannot set it, and later replies
+    /// drop it.
+    pub(crate) new_session: bool,
     /// The earlier task whose work this retry continues.
     pub(crate) resumes: Option<Resumed>,
     /// The branch of lionagi to which an `agent` task gives its prompt, as Studio's Resume does.
@@ -138,6 +141,7 @@ impl TaskOptions {
             stack: _,
             stop_unchanged: _,
             update_base: _,
+            new_session: _,
             merge_repository: _,
             repair,
             source: _,
@@ -214,6 +218,7 @@ impl TaskOptions {
             stack: _,
             stop_unchanged: _,
             update_base: _,
+            new_session: _,
             merge_repository: _,
             repair: _,
             source: _,
@@ -259,6 +264,7 @@ impl TaskOptions {
             stack: self.stack,
             stop_unchanged: false,
             update_base: self.update_base,
+            new_session: self.new_session,
             merge_repository: self.merge_repository,
             repair: self.repair,
             source: self.source,

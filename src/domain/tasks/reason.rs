@@ -126,6 +126,8 @@ reason_codes! {
     PARKED = "run.retry_wait.parked",
     /// The account of a coding agent cannot be used. The task waits for its limit to be opened.
     ACCOUNT = "run.queued.account",
+    /// The quota of a coding agent's model is closed. The task waits for the limit of that model.
+    MODEL_LIMIT = "run.queued.model_limit",
     /// A coding agent could not resume its session, and starts over.
     SESSION_LOST = "run.queued.session_lost",
     /// A coding agent has failed, and another attempt would not help.

@@ -536,6 +536,7 @@ impl TaskOptions {
             stack,
             stop_unchanged: spec.stop_unchanged.unwrap_or(self.stop_unchanged),
             update_base: self.update_base,
+            new_session: self.new_session,
             metric: with_metrics(self.metric, spec.metric.iter().flat_map(Words::to_vec).collect()),
             on_host: spec.on_host.clone().or(self.on_host).filter(|name| name != "*"),
             output_file: spec.output_file.clone().or(self.output_file),

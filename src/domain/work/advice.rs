@@ -9,6 +9,8 @@ use crate::domain::text::quote::shell_word;
 pub(crate) struct Means {
     /// Whether a coding agent does the work, and can get a reply.
     pub has_agent: bool,
+    /// Whether the latest turn has found that the agent's session is gone.
+    pub has_lost_session: bool,
     /// Whether the latest turn has started, and so has a log.
     pub has_started: bool,
     /// Whether its merge has had repairs.
@@ -98,6 +100,7 @@ pub(crate) enum Step {
     MergeLog(String),
     Diff,
     Reply,
+    ReplyInNewSession,
     /// A reply that asks the agent to merge this base branch.
     ReplyToMerge(String),
     Retry,
@@ -138,6 +141,9 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
     let merge_log = means.last_merge.clone().map(Step::MergeLog);
     let discard = Some(if facts.is_in_merged_branch { Step::Revert } else { Step::Discard });
     let steps = match reason {
+        WorkReason::Failed | WorkReason::MergeFailed if means.has_lost_session => {
+            vec![Some(Step::ReplyInNewSession), discard]
+        }
         WorkReason::FirstTurn | WorkReason::Reply => vec![Some(Step::Wait), Some(Step::Why)],
         WorkReason::Merge | WorkReason::Repair | WorkReason::Revert => vec![Some(Step::Wait)],
         WorkReason::Question if facts.has_red_base => {
@@ -262,6 +268,7 @@ impl Step {
             Step::MergeLog(id) => format!("leasehold log {id:.8}"),
             Step::Diff => format!("leasehold diff {task}"),
             Step::Reply => format!("leasehold reply {task} TEXT"),
+            Step::ReplyInNewSession => format!("leasehold reply {task} --new-session TEXT"),
             Step::ReplyToMerge(base) => {
                 let prompt = format!("Merge {base}, and resolve any conflicts");
                 format!("leasehold reply {task} {}", shell_word(&prompt))
@@ -286,6 +293,7 @@ impl Step {
             Step::MergeLog(_) => "shows the output of its merge",
             Step::Diff => "shows its changes",
             Step::Reply => "answers its agent",
+            Step::ReplyInNewSession => "continues with the conversation so far, and its branch",
             Step::ReplyToMerge(_) => "lets its agent catch up with the base",
             Step::Retry => "runs it again",
             Step::RetryOnNewBase => "runs it again, once the base passes",

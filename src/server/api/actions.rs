@@ -171,7 +171,8 @@ pub(super) async fn discard_batch(input: Input<Nothing, MergeForm>) -> Answer<Me
 
 pub(super) async fn reply(input: Input<Nothing, ReplyForm>) -> Answer<Task> {
     let key = input.key()?;
-    let ReplyForm { text, env, check, setup, network, merge, update_base } = input.body;
-    let changes = ReplyChanges { check, setup, network, merge, update_base };
+    let ReplyForm { text, env, check, setup, network, merge, update_base, new_session } =
+        input.body;
+    let changes = ReplyChanges { check, setup, network, merge, update_base, new_session };
     input.web.reply(&input.name, &text, &NewTry { key, env, ..NewTry::default() }, changes).await
 }

@@ -386,7 +386,8 @@ const forms = {
     button.disabled = true;
     // A refresh removes this button once the reply is queued.
     const seen = unmarked();
-    const task = await checkDraft().then(() => send('POST', form.dataset.reply, { text, env }))
+    const body = { text, env, new_session: 'newSession' in form.dataset };
+    const task = await checkDraft().then(() => send('POST', form.dataset.reply, body))
       .catch(error => { button.disabled = false; throw error; });
     comments.forEach(deleteComment);
     setDraft('reply');

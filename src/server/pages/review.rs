@@ -4,6 +4,7 @@ use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{ResultState, Turn};
 use leasehold::domain::worktree::Worktree;
+use leasehold::internal::has_lost_session;
 use leasehold::internal::{Reviewed, mark_reviewed, reviewed};
 use maud::{Markup, html};
 
@@ -112,6 +113,7 @@ pub(super) async fn bar(
     let choices = if reader.may_operate() { choices(web, whole, last).await } else { Vec::new() };
     let has_reply = is_agent && reader.may_operate();
     let no_reply = if has_reply { web.check_reply(&last.task.id).await.err() } else { None };
+    let is_new_session = has_reply && has_lost_session(&web.queue.task(&last.task.id).await?);
     let is_merging = choices.iter().any(|choice| choice.verb == "cancel");
     let is_stuck = (is_merging || !last.has_ended) && web.queue.live_workers().await?.is_empty();
     let changed_key = match web.caller_variables().filter(|_| has_reply) {
@@ -141,7 +143,7 @@ pub(super) async fn bar(
             }
             @if has_reply { (drafts::of_conversation(reader, &turns[0].task.id).await?) }
             p.pending role="status" {}
-            @if has_reply { (reply(web, &path, no_reply.as_ref())) }
+            @if has_reply { (reply(web, &path, is_new_session, no_reply.as_ref())) }
             div.buttons data-part="decide" {
                 @if is_stuck { span.soft { "No worker is running: run " code { "leasehold start" } } }
                 @if last.is_discarded && !is_merging { span.soft { "Discarded" } }
@@ -159,14 +161,15 @@ pub(super) async fn bar(
     })
 }
 
-fn reply(web: &Web, path: &str, refusal: Option<&Problem>) -> Markup {
+fn reply(web: &Web, path: &str, is_new_session: bool, refusal: Option<&Problem>) -> Markup {
     let is_refused = refusal.is_some();
+    let label = if is_new_session { "Reply in a new session" } else { "Reply in the same session" };
     html! {
-        form data-reply={ (path) "/reply" } data-part="reply" {
+        form data-reply={ (path) "/reply" } data-part="reply" data-new-session[is_new_session] {
             label {
                 textarea name="text" rows="1" disabled[is_refused] data-draft aria-keyshortcuts="r"
                     title=[refusal.map(tooltip)]
-                    aria-label="Reply in the same session" placeholder=(if is_refused { "Reply is unavailable" } else { "Reply in the same session" }) {}
+                    aria-label=(label) placeholder=(if is_refused { "Reply is unavailable" } else { label }) {}
             }
             button.main disabled[is_refused] { "Reply" }
             @if !web.variables.is_empty() {

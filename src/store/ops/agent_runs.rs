@@ -54,6 +54,8 @@ pub(crate) struct AgentReport {
     pub conversation: Option<Conversation>,
     /// The limits of an account that cannot be used, and why. They close until it works again.
     pub closes: Option<(Vec<String>, String)>,
+    /// Whether the task is parked by its provider's quota, rather than at its own request.
+    pub is_out_of_quota: bool,
 }
 
 /// [`Finish`], in one transaction with the report of an agent, the last output for followers, and the merge queue's next step.
@@ -97,7 +99,8 @@ impl Operation for FinishWith {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        let status = self.0.store(conn, self.5.unwrap_or(self.0.at))?;
+        let is_out_of_quota = self.1.as_ref().is_some_and(|report| report.is_out_of_quota);
+        let status = self.0.store(conn, self.5.unwrap_or(self.0.at), is_out_of_quota)?;
         if let (Some(_), Some(output)) = (status, &self.2) {
             output.store(conn, &self.0.attempt)?;
         }

@@ -651,7 +651,8 @@ impl Query for Outstanding {
             let mut closed = limits::closed_for_good(conn)?;
             if !closed.is_empty() {
                 let clock = diesel::select(Moment::FromNow(0.0).on(conn).assume_not_null());
-                let (now, probes): (f64, _) = (clock.get_result(conn)?, next_probes().run(conn)?);
+                let now: f64 = clock.get_result(conn)?;
+                let probes = next_probes(now).run(conn)?;
                 closed.retain(|name| probes.get(name).is_none_or(|at| *at > now));
             }
             // Only holds without an end matter here, and those do not depend on the time.

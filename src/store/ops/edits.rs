@@ -8,7 +8,7 @@ use diesel::sqlite::Sqlite;
 
 use super::holding::{Held, hold_back};
 use super::tasks::load_locked;
-use super::{Operation, conversations};
+use super::{Operation, conversations, parked};
 use crate::domain::QueueTime;
 use crate::domain::capability::{BEHIND, PAUSED, is_behind, is_paused};
 use crate::domain::json::{self, Map};
@@ -251,6 +251,11 @@ fn apply(
         changes.push((edit, row));
         results.push(Edited::Yes);
     }
+    let may_be_parked = changes.iter().filter(|(edit, row)| {
+        row.status == Status::RetryWait.as_str() && edit.common.start.is_none()
+    });
+    let new_needs = may_be_parked.map(|(edit, row)| (row.id.as_str(), &edit.common.needs[..]));
+    parked::wake_moved(conn, &Vec::from_iter(new_needs))?;
     store_runs(conn, &changes, all.map(|all| (all.at, all.edits.len() - offset)))?;
     store_settings(conn, &changes)?;
     hold_back(conn, &delayed, all.map_or(0.0, |all| all.at))?;

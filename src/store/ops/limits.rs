@@ -11,19 +11,16 @@ use diesel::sql_types::{BigInt, Integer, Nullable, Text};
 use super::accounts::{admit_probes, next_probes};
 use super::batches::halted_limits;
 use super::new_notification::forget_closing;
-use super::{Operation, quotas};
+use super::{Operation, parked, quotas};
 use crate::domain::batch::is_batch_limit;
-use crate::domain::compat::stored_text;
 use crate::domain::limit::{Limit, UNTIL_OPENED, used};
-use crate::domain::reason::ReasonCode;
 use crate::domain::standing::Standing;
-use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::Kept;
 use crate::store::prelude::*;
-use crate::store::schema::{leasehold_limits, leasehold_tasks, schedule_runs};
+use crate::store::schema::{leasehold_limits, schedule_runs};
 
 /// Each list length needs its own prepared statement, so the length is capped.
 const NAMES_PER_STATEMENT: usize = 50;
@@ -99,39 +96,17 @@ impl Operation for CloseLimit {
         let changed =
             diesel::update(dsl::leasehold_limits.find(&self.name)).set(state).execute(conn)?;
         if self.until.is_none() {
-            wake_parked(conn, &self.name)?;
+            parked::wake_all(conn, &self.name)?;
             quotas::forget_bills(conn, &self.name)?;
+            for name in quotas::models_of(conn, &self.name)? {
+                CloseLimit { name, until: None, reason: None }.run(conn)?;
+            }
         }
         if self.until.is_none_or(|until| until < UNTIL_OPENED) {
             forget_closing(conn, &self.name)?;
         }
         Ok(changed > 0)
     }
-}
-
-/// Wakes the parked tasks that use this limit, or that have closed it.
-fn wake_parked(conn: &mut AnyConn, limit: &str) -> QueryResult<()> {
-    type Row = (String, Option<JsonText>, Option<JsonText>, Option<String>);
-    let parked: Vec<Row> = schedule_runs::table
-        .filter(schedule_runs::status.eq(Status::RetryWait.as_str()))
-        .filter(schedule_runs::status_reason_code.eq(ReasonCode::PARKED.as_str()))
-        .select((
-            schedule_runs::id,
-            schedule_runs::required_capabilities,
-            schedule_runs::status_evidence_refs,
-            schedule_runs::status_reason_summary,
-        ))
-        .load(conn)?;
-    for (id, needs, evidence, summary) in &parked {
-        let grounds = stored_text::grounds(evidence.as_ref().map(|it| &*it.0), summary.as_deref());
-        let uses = needs.iter().flat_map(|needs| used(&needs.0));
-        if uses.chain(grounds.closed.iter().map(String::as_str)).all(|name| name != limit) {
-            continue;
-        }
-        let task = leasehold_tasks::table.find(id);
-        diesel::update(task).set(leasehold_tasks::wake_at.eq(0.0)).execute(conn)?;
-    }
-    Ok(())
 }
 
 /// Removes a limit. Tasks that use it no longer wait for it.
@@ -155,6 +130,9 @@ impl Operation for RemoveLimit {
         let removed = diesel::delete(leasehold_limits::table.find(&self.name)).execute(conn)?;
         forget_closing(conn, &self.name)?;
         quotas::remove(conn, &self.name)?;
+        for name in quotas::models_of(conn, &self.name)? {
+            RemoveLimit { name }.run(conn)?;
+        }
         Ok(removed > 0)
     }
 }
@@ -286,7 +264,12 @@ pub(super) fn close(
         let is_open = dsl::closed_until.is_null().or(dsl::closed_until.lt(until));
         diesel::update(dsl::leasehold_limits.find(&name))
             .filter(is_open)
-            .set((dsl::closed_until.eq(until), dsl::reason.eq(reason)))
+            .set((
+                dsl::closed_until.eq(until),
+                dsl::reason.eq(reason),
+                dsl::probe_at.eq(None::<f64>),
+                dsl::probe_id.eq(None::<String>),
+            ))
             .execute(conn)?;
     }
     Ok(())
@@ -313,7 +296,7 @@ pub fn next_opening(now: f64) -> impl Query<Output = Option<f64>> {
     query("read when the next limit opens", move |conn| {
         let openings =
             closed_after(conn, 0.0)?.into_iter().filter_map(|limit| limit.next_change(now));
-        let probes = next_probes().run(conn)?.into_values().filter(|at| *at > now);
+        let probes = next_probes(now).run(conn)?.into_values().filter(|at| *at > now);
         Ok(openings.chain(probes).chain(quotas::openings(conn, now)?).min_by(f64::total_cmp))
     })
 }
@@ -336,7 +319,7 @@ pub(super) fn all_rows(conn: &mut AnyConn) -> QueryResult<Vec<Row>> {
 
 /// Keeps further tasks of a batch from starting before this Unix time.
 ///
-/// The column `probe_at` holds it. Accounts use that column too, but only while their limit is closed.
+/// The column `probe_at` holds it. Accounts and models use that column too, but only while their limit is closed.
 pub(super) fn stagger(conn: &mut AnyConn, names: &[&str], until: f64) -> QueryResult<()> {
     for name in names.iter().filter(|name| is_batch_limit(name)) {
         let limit = leasehold_limits::table.find(name);

@@ -26,6 +26,7 @@ mod listeners;
 mod listing;
 mod merges;
 mod missed_runs;
+mod model_limits;
 mod names;
 mod namesakes;
 mod needed;
@@ -39,6 +40,7 @@ mod outbox;
 mod outcomes;
 mod output_chunks;
 mod overview;
+mod parked;
 mod pauses;
 mod prune;
 mod questions;
@@ -83,7 +85,7 @@ use super::engine::{AnyConn, Evidence};
 
 pub use crate::store::fragments::{Position, START};
 
-pub(crate) use accounts::{AccountWorks, next_probes};
+pub(crate) use accounts::{AccountWorks, WakeForProbes, has_parked_probes, next_probes};
 pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
 pub use agent_runs::{AgentResult, agent_result, list_partial_costs};
 pub(crate) use announcements::{
@@ -138,6 +140,7 @@ pub(crate) use listing::{
     waiting_needs,
 };
 pub(crate) use missed_runs::missed_spans;
+pub(crate) use model_limits::{RecordModelUsage, SetModelLimit};
 pub(crate) use names::{NamesOf, names_beginning_with};
 pub(crate) use namesakes::{Called, Namesake, Preference, called, namesakes, preferred_batch};
 pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};

@@ -47,4 +47,9 @@ impl HistoryEntry {
     pub(crate) fn outage(&self) -> Option<Outage> {
         Grounds::of_evidence(&self.evidence_refs.as_ref()?.0)?.outage
     }
+
+    /// Present if a provider's quota has parked a task. It is 0 unless the quota was already known to be closed.
+    pub(crate) fn refused_probes(&self) -> Option<u32> {
+        Grounds::of_evidence(&self.evidence_refs.as_ref()?.0)?.refused_probes
+    }
 }

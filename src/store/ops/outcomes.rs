@@ -1,14 +1,16 @@
 //! How attempts end: a task finishes, is requeued, or waits for another attempt.
 
+use super::accounts::{Closing, schedule_quota_probe};
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
 use super::merges::add_row;
+use super::model_limits::set_model_limit;
 use super::new_notification::add_cost;
 use super::outages::outage_of;
 use super::steps::{failed_step, forget_steps};
 use super::tasks::{
-    AttemptEnd, NextTry, count_lost_lease, locked_status, lost_leases, requested_cancel,
-    retry_pause, stored_settings, try_again_at,
+    AttemptEnd, NextTry, count_lost_lease, history_of, locked_status, lost_leases,
+    requested_cancel, retry_pause, stored_settings, try_again_at,
 };
 use super::{Operation, fraction};
 use crate::domain::agent_options::DEFAULT_BACKOFF;
@@ -17,12 +19,13 @@ use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::grounds::Grounds;
+use crate::domain::model_limit::is_model_limit;
 use crate::domain::outage::MAX_HOURS;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
-use crate::domain::transition::{Patch, Precondition, Principal};
+use crate::domain::transition::{Entity, Patch, Precondition, Principal};
 use crate::domain::words::shortened;
 use crate::domain::workflow::Place;
 use crate::store::engine::{AnyConn, Evidence, on};
@@ -127,14 +130,19 @@ impl Operation for Finish {
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        self.store(conn, self.at)
+        self.store(conn, self.at, false)
     }
 }
 
 impl Finish {
     /// Stores the outcome of an attempt that ended at `ended_at`. The transition keeps the time at which it is stored, so that
-    /// readers of recent changes do not miss it.
-    pub(super) fn store(&self, conn: &mut AnyConn, ended_at: f64) -> QueryResult<Option<Status>> {
+    /// readers of recent changes do not miss it. `is_out_of_quota` means that a provider has parked it.
+    pub(super) fn store(
+        &self,
+        conn: &mut AnyConn,
+        ended_at: f64,
+        is_out_of_quota: bool,
+    ) -> QueryResult<Option<Status>> {
         let worker = Principal::system(WORKER);
         let owned = Precondition {
             leased_by: Some(self.owner.clone()),
@@ -196,7 +204,7 @@ impl Finish {
             }
             Outcome::Parked { until, why, closes } => {
                 let step = failed_step(conn, &self.attempt)?;
-                let status = change.park(conn, *until, why, closes)?;
+                let status = change.park(conn, *until, why, closes, is_out_of_quota)?;
                 if status == Some(Status::RetryWait) && step.is_none_or(|step| step.kind == CHECK) {
                     // All steps succeeded, so the next attempt must run them again.
                     forget_steps(conn, &self.attempt.task_id)?;
@@ -335,20 +343,42 @@ impl FromRunning<'_> {
         self.move_to(conn, Status::TimedOut, &reason, self.principal, None)
     }
 
-    /// Lets a task wait until a usage limit is over, and closes the limits that it uses.
+    /// Lets a task wait until a usage limit is over, and closes the limits that it uses. A provider may lift its quota early,
+    /// so such limits get a probe.
     fn park(
         &self,
         conn: &mut AnyConn,
         until: f64,
         why: &str,
         closes: &[String],
+        is_out_of_quota: bool,
     ) -> QueryResult<Option<Status>> {
+        let before = closes.iter().map(|name| Closing::of(conn, name));
+        let before: Vec<Closing> = before.collect::<QueryResult<_>>()?;
+        let refused_probes = if !is_out_of_quota {
+            None
+        } else if before.iter().any(|closing| closing.is_by_provider(self.at)) {
+            let history = history_of(conn, Entity::ScheduleRun, self.task_id)?;
+            Some(history.iter().rev().find_map(|entry| entry.refused_probes()).unwrap_or(0) + 1)
+        } else {
+            Some(0)
+        };
+        let grounds = Grounds { closed: closes.to_vec(), refused_probes, ..Grounds::default() };
         let reason = Reason::new(ReasonCode::PARKED, format!("parked: {}", storable(why)))
-            .with_grounds(&Grounds { closed: closes.to_vec(), ..Grounds::default() });
+            .with_grounds(&grounds);
         let status = self.move_unless_cancelled(conn, Status::RetryWait, &reason)?;
-        if status == Some(Status::RetryWait) {
-            try_again_at(conn, self.task_id, until)?;
-            close(conn, closes, until, &storable(why))?;
+        if status != Some(Status::RetryWait) {
+            return Ok(status);
+        }
+        try_again_at(conn, self.task_id, until)?;
+        if let Some(name) = closes.iter().find(|name| is_model_limit(name)) {
+            set_model_limit(conn, self.task_id, Some(name))?;
+        }
+        close(conn, closes, until, &storable(why))?;
+        if let Some(refused_probes) = refused_probes {
+            for (name, before) in closes.iter().zip(&before) {
+                schedule_quota_probe(conn, name, before, self.task_id, refused_probes, self.at)?;
+            }
         }
         Ok(status)
     }

@@ -7,6 +7,7 @@ use super::Operation;
 use super::state_tokens::set_token;
 use crate::domain::capability::BILLED;
 use crate::domain::limit::{UNTIL_OPENED, used};
+use crate::domain::model_limit::account_of;
 use crate::domain::payer::Payer;
 use crate::domain::quota::{DAY, Quota, QuotaChange, WeeklyUsage};
 use crate::domain::standing::Standing;
@@ -37,6 +38,10 @@ impl Operation for SetQuota {
         let update = || diesel::update(dsl::leasehold_quotas.find(&self.name));
         if let Some(percent) = self.change.reserve_percent {
             update().set(dsl::reserve_percent.eq(percent)).execute(conn)?;
+            for model in models_of(conn, &self.name)? {
+                let quota = dsl::leasehold_quotas.find(model);
+                diesel::update(quota).set(dsl::reserve_percent.eq(percent)).execute(conn)?;
+            }
         }
         if let Some(usd) = self.change.spend_usd {
             update().set(dsl::spend_usd.eq(usd)).execute(conn)?;
@@ -135,6 +140,14 @@ pub(super) fn forget_bills(conn: &mut AnyConn, name: &str) -> QueryResult<()> {
     tasks.retain(|(_, needs)| used(needs).any(|limit| limit == name));
     let ids = Vec::from_iter(tasks.into_iter().map(|(id, _)| id));
     set_token(conn, &ids, BILLED, false).map(drop)
+}
+
+/// The limits of this account's models.
+pub(super) fn models_of(conn: &mut AnyConn, account: &str) -> QueryResult<Vec<String>> {
+    let candidates = leasehold_limits::table.filter(leasehold_limits::name.like("model:%"));
+    let mut names: Vec<String> = candidates.select(leasehold_limits::name).load(conn)?;
+    names.retain(|name| account_of(name) == Some(account));
+    Ok(names)
 }
 
 fn create(conn: &mut AnyConn, name: &str) -> QueryResult<usize> {

@@ -78,10 +78,10 @@ pub(super) fn add_limit(conn: &mut AnyConn, task_ids: &[String], name: &str) -> 
 }
 
 /// Edits the tokens of each task, and saves them if `edit` returns true.
-fn change_tokens(
+pub(super) fn change_tokens(
     conn: &mut AnyConn,
     task_ids: &[impl AsRef<str>],
-    edit: impl Fn(Status, &mut Vec<String>) -> bool,
+    mut edit: impl FnMut(Status, &mut Vec<String>) -> bool,
 ) -> QueryResult<Vec<String>> {
     use schedule_runs::dsl;
     let ids = Ids::new(conn, task_ids);

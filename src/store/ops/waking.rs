@@ -12,6 +12,7 @@ use super::quotas::BOUNDED;
 use super::stacks::{WATCHED, behind};
 use super::tasks::locked_status;
 use crate::domain::compat::stored_text::UNREADABLE_SCHEDULE;
+use crate::domain::limit::UNTIL_OPENED;
 use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::redrive::ended_in_words;
 use crate::domain::schedule::WRONG_CLOCK;
@@ -88,12 +89,16 @@ pub struct Glance {
     pub(crate) has_stacks: bool,
     first_queued: Option<String>,
     first_unsent: Option<f64>,
+    /// When a closed quota is probed next.
+    first_probe: Option<f64>,
 }
 
 impl Glance {
     /// Returns when something is due next, if nothing is due now.
     pub fn quiet_until(&self, now: f64) -> Option<Option<f64>> {
-        let next = [self.first_wake, self.first_expiry, self.first_firing];
+        // A probe stays due while no task needs its limit.
+        let probe = self.first_probe.filter(|at| *at > now);
+        let next = [self.first_wake, self.first_expiry, self.first_firing, probe];
         let next = next.into_iter().flatten().min_by(f64::total_cmp);
         let is_untrue = |lease| self.longest_lease.is_some_and(|ttl| lease > now + 2.0 * ttl);
         let is_quiet = self.first_lease.is_none_or(|lease| lease >= now)
@@ -105,6 +110,10 @@ impl Glance {
             && !self.has_unread_schedules
             && !self.has_due_batches;
         is_quiet.then_some(next)
+    }
+
+    pub(crate) fn is_probe_due(&self, now: f64) -> bool {
+        self.first_probe.is_some_and(|at| at <= now)
     }
 
     /// Leaves out closed limits and quotas if no task is queued, since their opening would start nothing.
@@ -179,6 +188,11 @@ pub fn glance(worker_id: String) -> impl Query<Output = Glance> {
                 .select(dispatch_outbox::next_attempt_at)
                 .filter(UNSENT)
                 .order((dispatch_outbox::next_attempt_at.asc(), dispatch_outbox::id.asc()))
+                .single_value(),
+            leasehold_limits::table
+                .filter(leasehold_limits::closed_until.gt(Moment::FromNow(0.0).on(conn)))
+                .filter(leasehold_limits::closed_until.lt(UNTIL_OPENED))
+                .select(min(leasehold_limits::probe_at))
                 .single_value(),
         ));
         Kept(glance).get_result(conn)
