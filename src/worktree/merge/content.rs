@@ -114,10 +114,25 @@ impl Repository {
         head: &str,
         fidelity: Fidelity,
     ) -> Result<bool> {
-        let files = self.changed(from.unwrap_or(fork), head, &[])?;
+        let from = from.unwrap_or(fork);
+        let files = self.changed(from, head, &[])?;
         if files.is_empty() || fork == tip {
             return Ok(files.is_empty());
         }
+        let has_change = |commit: &str| self.has_lines(commit, from, head, fidelity);
+        match self.unless_partial(self.any_squash([fork, tip], &files, &has_change))? {
+            Some(is_found) => Ok(is_found),
+            None => Ok(files.is_subset(&self.changed(fork, tip, &[])?) && has_change(tip)?),
+        }
+    }
+
+    /// Tries the commits after `fork` that could be the squash of a change to these files.
+    fn any_squash(
+        &self,
+        [fork, tip]: [&str; 2],
+        files: &BTreeSet<String>,
+        has_change: &dyn Fn(&str) -> Result<bool>,
+    ) -> Result<bool> {
         let history = self.history(fork, tip)?;
         let edits: Option<Vec<_>> = files.iter().map(|file| history.get(file)).collect();
         let edits = edits.unwrap_or_default();
@@ -127,7 +142,7 @@ impl Repository {
         let mut candidates: BTreeSet<_> = candidates.collect();
         let last = candidates.pop_last();
         for (_, commit) in last.into_iter().chain(candidates.into_iter().take(MAX_SQUASHES)) {
-            if self.has_lines(commit, from.unwrap_or(fork), head, fidelity)? {
+            if has_change(commit)? {
                 return Ok(true);
             }
         }

@@ -16,7 +16,7 @@ use crate::worktree::Result;
 /// Limits on how much of the base branch's recent history is read.
 const MAX_COMMITS: &str = "--max-count=200";
 const MAX_PATCH_BYTES: usize = 8 << 20;
-/// The maximum number of patterns for `git grep`.
+/// The maximum number of patterns for `git grep`, and of paths for `git diff`.
 const MAX_SEARCHED: usize = 200;
 
 impl Repository {
@@ -46,14 +46,12 @@ impl Repository {
         others: &[&Entry],
     ) -> Result<bool> {
         let edits_of = |Entry { change: [before, after], .. }: &Entry| {
-            let edits = self.unless_gone(&[before, after], self.edits(&["diff", before, after]));
-            edits.map(Option::unwrap_or_default)
+            let edits = self.edits(&["diff", before, after], &[]);
+            self.unless_gone(&[before, after], edits).map(Option::unwrap_or_default)
         };
         let [before, after] = &entry.change;
         let mut own = Edits::clone(&*edits_of(entry)?).distinctive();
-        // Read each commit rather than the net diff, which would miss lines that were reverted later.
-        let range = format!("{fork}..{base}");
-        let gained = self.edits(&["log", "--first-parent", "--format=", MAX_COMMITS, &range])?;
+        let gained = self.gained([fork, base], entry)?;
         let conflicts = || Ok(!self.apply(base, before, after)?.is_clean);
         if !own.overlaps(&gained, conflicts)? || self.holds(base, Some(before), after)? {
             return Ok(false);
@@ -74,14 +72,33 @@ impl Repository {
         own.overlaps(&gained, conflicts)
     }
 
-    /// Parses the patch that a git command prints. Cached, because many results need the same one.
-    fn edits(&self, command: &[&str]) -> Result<Rc<Edits>> {
-        let key = command.join(" ");
+    /// The edits of the base since `fork`, to compare with those of `entry`.
+    fn gained(&self, [fork, base]: [&str; 2], entry: &Entry) -> Result<Rc<Edits>> {
+        // Read each commit rather than the net diff, which would miss lines that were reverted later.
+        let range = format!("{fork}..{base}");
+        let log = self.edits(&["log", "--first-parent", "--format=", MAX_COMMITS, &range], &[]);
+        if let Some(edits) = self.unless_partial(log)? {
+            return Ok(edits);
+        }
+        // A partial clone may also lack the files outside its sparse checkout, so read only those of the result.
+        let [before, after] = &entry.change;
+        let files = self.unless_gone(&[before, after], self.changed(before, after, &[]))?;
+        let files = files.iter().flatten().take(MAX_SEARCHED);
+        let paths = Vec::from_iter(files.map(|file| format!(":(literal){file}")));
+        if paths.is_empty() {
+            return Ok(Rc::default());
+        }
+        self.edits(&["diff", fork, base], &Vec::from_iter(paths.iter().map(String::as_str)))
+    }
+
+    /// Parses the patch that a git command prints for these paths, or else for all. Cached, because many results need the same one.
+    fn edits(&self, command: &[&str], paths: &[&str]) -> Result<Rc<Edits>> {
+        let key = [command, paths].concat().join(" ");
         if let Some(known) = self.edits.borrow().get(&key) {
             return Ok(Rc::clone(known));
         }
         let format = ["-U0", "--no-renames", "--no-color", "--no-ext-diff", "--no-textconv"];
-        let args = [command, &format, &["--no-prefix", "--"]].concat();
+        let args = [command, &format, &["--no-prefix", "--"], paths].concat();
         let patch = self.git.beginning(args, MAX_PATCH_BYTES)?;
         let edits = Rc::new(Edits::parse(&String::from_utf8_lossy(&patch)));
         Ok(Rc::clone(self.edits.borrow_mut().entry(key).or_insert(edits)))

@@ -298,6 +298,19 @@ impl Repository {
         answer.map(Some)
     }
 
+    /// `None` if a question about the commits of a base has failed in a partial clone. There, a pull fetches the files of its last
+    /// commit only, so the caller must do without those before it. We fetch nothing, since that would run the ssh command of the
+    /// repository's configuration, which a task may have written.
+    pub(super) fn unless_partial<T>(&self, answer: Result<T>) -> Result<Option<T>> {
+        if answer.is_err() {
+            let keys = r"^(extensions\.partialclone|remote\..*\.partialclonefilter)$";
+            if !self.ask(&["config", "--get-regexp", keys])?.is_empty() {
+                return Ok(None);
+            }
+        }
+        answer.map(Some)
+    }
+
     /// The paths that differ. `options` are those of `git diff-tree`.
     pub(super) fn changed(
         &self,
