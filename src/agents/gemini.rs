@@ -101,6 +101,8 @@ fn plain_error(line: &str) -> Option<Cause> {
         ("UNAUTHENTICATED", Cause::Login),
         ("must specify the GEMINI_API_KEY", Cause::Login),
         ("Please set an Auth method", Cause::Login),
+        ("Manual authorization is required", Cause::Login),
+        ("When using Vertex AI, you must specify", Cause::Login),
         ("no longer supported for Gemini Code Assist", Cause::Login),
         ("not running in a trusted directory", Cause::Permanent),
         ("Unknown argument", Cause::Permanent),
@@ -109,4 +111,28 @@ fn plain_error(line: &str) -> Option<Cause> {
         ("exceeds the maximum number of tokens", Cause::Permanent),
     ];
     cause_of(line, PHRASES)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::agents::Summary;
+
+    #[test]
+    fn a_missing_login_is_recognized_for_each_way_to_sign_in() {
+        // As version 0.72.0 prints them.
+        for stderr in [
+            "\x1b[31mManual authorization is required but the current session is non-interactive. Please run the Gemini CLI in \
+             an interactive terminal to log in, provide a GEMINI_API_KEY, or ensure Application Default Credentials are \
+             configured.\x1b[0m\n",
+            "When using Vertex AI, you must specify either:\n\
+             • GOOGLE_CLOUD_PROJECT and GOOGLE_CLOUD_LOCATION environment variables.\n\
+             • GOOGLE_API_KEY environment variable (if using express mode).\n\
+             Update your environment and try again (no reload needed if using .env)!\n",
+            "When using Gemini API, you must specify the GEMINI_API_KEY environment variable.\n",
+        ] {
+            let failure = Summary::of(Some(&AGENT), "", stderr).failure();
+            assert_eq!(failure.map(|failure| failure.cause), Some(Cause::Login), "{stderr}");
+        }
+    }
 }
