@@ -1,11 +1,12 @@
 //! The credentials that an isolated command cannot read. docs/guides/checks.md describes these lists.
 
+use std::ffi::OsStr;
 use std::fs;
 use std::io;
 use std::path::Path;
 
 use super::mounts::{Mount, Mounts, has_name, home_in, path_in};
-use crate::agents::regex;
+use crate::agents::{AGENTS, regex};
 use crate::environment::names::matches;
 use crate::environment::{Variables, is_agents_key, is_services_key};
 use crate::process::disk::children;
@@ -128,8 +129,31 @@ fn censor(
 pub(super) fn remove_variables(variables: &mut Variables, explicit: &[String]) {
     variables.retain(|name, _| {
         let is_explicit = explicit.iter().any(|given| name == &**given);
-        !is_agents_key(name)
-            && !matches(&OF_DESKTOP, name)
-            && (is_explicit || !is_services_key(name) && !matches(TOKENS, name))
+        let is_listed = is_services_key(name) || matches(TOKENS, name) || is_providers_key(name);
+        !is_agents_key(name) && !matches(&OF_DESKTOP, name) && (is_explicit || !is_listed)
     });
+}
+
+/// Providers keep adding ways to log in, each with a variable such as `ANTHROPIC_AWS_API_KEY`.
+fn is_providers_key(name: &OsStr) -> bool {
+    let text = name.to_string_lossy();
+    AGENTS.iter().any(|agent| matches(agent.provider.others, name))
+        && ["_API_KEY", "_ADMIN_KEY", "_TOKEN"].iter().any(|end| text.ends_with(end))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_reaches_the_command_only_if_it_is_unlisted_or_explicit() {
+        let hidden = "ANTHROPIC_API_KEY ANTHROPIC_AWS_API_KEY CLAUDE_CODE_OAUTH_REFRESH_TOKEN OPENAI_ADMIN_KEY \
+                      POETRY_PYPI_TOKEN_PYPI UV_PUBLISH_PASSWORD ARM_CLIENT_SECRET CLOUDFLARE_API_TOKEN";
+        let passed =
+            ["ANTHROPIC_MODEL", "NPM_TOKEN", "OPENAI_TEST_API_KEY", "OPENAI_WEBHOOK_SECRET"];
+        let names = hidden.split(' ').chain(passed);
+        let mut variables = Variables::from_iter(names.map(|name| (name.into(), "x".into())));
+        remove_variables(&mut variables, &["OPENAI_TEST_API_KEY".into()]);
+        assert_eq!(Vec::from_iter(variables.into_keys()), passed);
+    }
 }

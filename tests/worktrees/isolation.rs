@@ -51,13 +51,14 @@ try key 'test -n "$ANTHROPIC_API_KEY$GH_TOKEN$TWINE_PASSWORD$ARM_CLIENT_SECRET"'
 try process "test -e /proc/$OUTSIDER"
 try desktop "connect UNIX \"'$HOME/run/bus'\""
 try socket "connect UNIX \"'$HOME/agent.sock'\""
+try renamed-socket "connect UNIX \"'$HOME/control/host'\""
 echo
 "#;
 
 #[test]
 fn each_level_denies_what_succeeds_without_isolation() {
     in_isolating_repo(|repo| {
-        repo.sh("mkdir ~/run ~/.ssh ~/.claude ~/codex-home target .claude; mkdir -p ~/.local/state/leasehold; echo {} >.claude/settings.json
+        repo.sh("mkdir ~/run ~/control ~/.ssh ~/.claude ~/codex-home target .claude; mkdir -p ~/.local/state/leasehold; echo {} >.claude/settings.json
                  for file in ~/.ssh/id ~/.claude/.credentials.json ~/codex-home/auth.json ~/.bashrc ~/notes target/data .env \
                      ~/.local/state/leasehold/tokens; do echo '# x' >$file; done
                  mkdir -p ~/models ~/.aws ~/.cache/mail ~/snap/firefox ~/.local/bin ~/.local/share/tool/bin ~/.local/share/tool/lib
@@ -70,8 +71,9 @@ fn each_level_denies_what_succeeds_without_isolation() {
         let port = TcpListener::bind("127.0.0.1:0").unwrap();
         let _abstract =
             UnixListener::bind_addr(&SocketAddr::from_abstract_name(&name).unwrap()).unwrap();
-        let _sockets = ["run/bus", "run/.s.PGSQL.1", "agent.sock"]
+        let _sockets = ["run/bus", "run/.s.PGSQL.1", "agent.sock", "control/host.new"]
             .map(|it| UnixListener::bind(repo.bench.file(it)).unwrap());
+        repo.sh("mv ~/control/host.new ~/control/host");
         let profile = format!(
             "export PATH=~/.local/bin:$PATH JAVA_HOME=/usr NAMED=x CF_API_TOKEN=z INVENTED_KEY=x ARM_CLIENT_SECRET=x
              export XDG_RUNTIME_DIR=~/run CODEX_HOME=~/codex-home ANTHROPIC_API_KEY=x GH_TOKEN=x TWINE_PASSWORD=x PORT={} ABSTRACT={name} OUTSIDER={} STORE={}",
@@ -89,7 +91,7 @@ fn each_level_denies_what_succeeds_without_isolation() {
             ("strict", "named-variable"),
             ("true", "read-registry"),
             ("files", "database"),
-            ("false", "socket"),
+            ("false", "renamed-socket"),
         ] {
             let options =
                 [&format!("--isolate={level}"), "--env", "GIVEN=y", "--check", "sh ~/attempts"];
