@@ -147,6 +147,20 @@ fn init_finds_tox_in_pyproject_and_ignores_the_manifests_of_a_submodule() {
 }
 
 #[test]
+fn init_names_the_test_session_of_nox_if_the_default_only_lints() {
+    in_repo(|repo| {
+        repo.sh(&format!(
+            r#"mkdir ~/bin; echo 'PATH=~/bin:$PATH' >~/profile; echo __pycache__ >>.gitignore
+               printf '#!/bin/sh\ntest "$*" != "-s tests" || python3 -c "import add; add.add(1)"' >~/bin/nox; chmod +x ~/bin/nox
+               printf 'def add(a):\n    return a + 1\n' >add.py; printf 'def tests(session):\n    pass\n' >noxfile.py
+               git add .; {COMMIT} -m code"#
+        ));
+        exits(0, &mut repo.in_profile(&["init"]));
+        assert_eq!(repo.sh("grep ^check .leasehold.toml"), r#"check = "nox -s tests""#);
+    });
+}
+
+#[test]
 fn init_joins_the_projects_of_a_monorepo() {
     in_repo(|repo| {
         repo.sh(&format!(

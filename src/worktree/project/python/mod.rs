@@ -253,6 +253,7 @@ impl Ecosystem for Python {
         propose::managed(directory)
             .filter(|it| Some(&it.check) != usual.as_ref())
             .into_iter()
+            .chain(propose::nox_tests(directory))
             .collect()
     }
 

@@ -49,6 +49,13 @@ pub(super) fn managed(directory: &Path) -> Option<Proposal> {
     Some(of_tool(tool, check))
 }
 
+/// The session of nox that is named after the tests. The default sessions may only lint.
+pub(super) fn nox_tests(directory: &Path) -> Option<Proposal> {
+    let sessions = text(directory, "noxfile.py");
+    let name = ["tests", "test"].into_iter().find(|it| sessions.contains(&format!("def {it}(")))?;
+    is_installed("nox", directory).then(|| of_tool("nox", &format!("nox -s {name}")))
+}
+
 pub(super) fn propose(directory: &Path) -> Option<Proposal> {
     let has = |name: &str| directory.join(name).exists();
     SIGNS.into_iter().find(|name| has(name))?;
