@@ -45,6 +45,9 @@ fn the_operator_must_allow_the_kind_the_access_level_and_each_flag() {
             assert_names(post(&server, "/tasks", task), setting);
         }
         assert_names(post(&server, "/tasks", json!({ "command": ["claude"] })), "worker.allow");
+        let unknown = json!({ "agent": "opencode", "prompt": "hi" });
+        let problem = post(&server, "/tasks", unknown).with(400);
+        assert!(problem["detail"].to_string().contains("runs as a command"), "{problem}");
         assert_eq!(bench.runs(), []);
 
         assert!(

@@ -194,3 +194,23 @@ fn each_line_of_a_todo_list_gets_its_own_branch() {
         assert_eq!(repo.sh("git show leasehold/todo.2:done"), "Explain $(x) and {y}");
     });
 }
+
+#[test]
+fn an_unknown_agent_is_answered_with_the_way_to_run_it() {
+    in_repo(|repo| {
+        repo.sh(r#"echo '- Fix it' >TODO.md; echo '{"agent": "opencode", "prompt": "Fix it"}' >~/tasks"#);
+        let tasks = repo.bench.file("tasks");
+        for (code, words) in [
+            (2, &["agent", "opencode", "Fix it"][..]),
+            (2, &["agent", "cline", "Fix it"]),
+            (2, &["todo", "--agent", "opencode"]),
+            (2, &["schedule", "add", "s", "@daily", "--agent", "opencode", "Fix it"]),
+            (1, &["submit", "opencode", "--arg", "prompt=Fix it"]),
+            (1, &["submit", "--from", tasks.to_str().unwrap()]),
+        ] {
+            assert_has(repo.says(code, words), "`leasehold add --merge --check CMD -- ");
+        }
+        repo.sh("echo 'agent = \"opencode\"' >.leasehold.toml");
+        assert_has(repo.says(1, &["todo"]), "`leasehold add --merge --check CMD -- ");
+    });
+}

@@ -3,6 +3,7 @@
 use leasehold::agents::{Agent, MAX_PROMPT_ARGUMENT};
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::json::Value;
+use leasehold::domain::nearest::hint;
 use leasehold::internal::isolation_problem;
 use leasehold::launch::{AttemptWords, placeholders};
 use leasehold::types::Network;
@@ -11,12 +12,22 @@ use leasehold::{NewTask, preview};
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::config::{self, Kind};
 
+/// Ends each error about an agent that is not known.
+pub(crate) const OTHER_AGENTS: &str = "any other coding agent runs as a command: `leasehold add --merge --check CMD -- PROGRAM PROMPT`";
+
 pub(crate) fn all() -> impl Iterator<Item = (&'static Kind, &'static Agent)> + Clone {
     config::kinds().iter().filter_map(|kind| Some((kind, kind.format?)))
 }
 
 pub(crate) fn find(name: &str) -> Option<(&'static Kind, &'static Agent)> {
     all().find(|(kind, _)| kind.name == name)
+}
+
+/// The error for a name that [`find`] does not know.
+pub(crate) fn unknown(name: &str) -> String {
+    let known = all().map(|(kind, _)| kind.name.as_str());
+    // A similar name may be another product, as cline is to claude, so a guess does not replace the advice.
+    format!("there is no agent {name:?} ({}); {OTHER_AGENTS}", hint(name, known))
 }
 
 pub(crate) fn access(text: &str) -> Result<Access, &'static str> {
@@ -35,8 +46,7 @@ pub(crate) fn check(task: &NewTask) -> Result<(), String> {
         }
     }
     let Some(options) = &task.settings.agent else { return Ok(()) };
-    let (kind, agent) =
-        find(name).ok_or_else(|| format!("the kind {name} is not a coding agent"))?;
+    let (kind, agent) = find(name).ok_or_else(|| unknown(name))?;
     let prompt = task.app.args.get("prompt").and_then(Value::as_str).unwrap_or_default();
     if prompt.trim().is_empty() {
         return Err("the prompt is empty".into());

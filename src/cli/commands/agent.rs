@@ -9,7 +9,6 @@ use leasehold::client::ResultState;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::agent_options::{Access, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use leasehold::domain::json::Value;
-use leasehold::domain::nearest::hint;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
@@ -193,10 +192,8 @@ pub(super) struct Request<'a> {
 }
 
 pub(super) fn kind_named(name: &str) -> Result<&'static Kind, Failure> {
-    agent_kinds::find(name).map(|(kind, _)| kind).ok_or_else(|| {
-        let known = agent_kinds::all().map(|(kind, _)| kind.name.as_str());
-        Failure::WrongWord(format!("there is no agent {name:?}: {}", hint(name, known)))
-    })
+    let found = agent_kinds::find(name).map(|(kind, _)| kind);
+    found.ok_or_else(|| Failure::WrongWord(agent_kinds::unknown(name)))
 }
 
 impl Request<'_> {

@@ -9,6 +9,7 @@ use leasehold::domain::notation::abridged;
 use leasehold::domain::task::SubmitRefusal;
 use serde::Serialize;
 
+use crate::cli::args::agent_kinds::OTHER_AGENTS;
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{line, out};
@@ -202,8 +203,8 @@ pub(super) fn explained(refusal: &SubmitRefusal) -> String {
     let own = own.iter().map(|kind| kind.name.as_str());
     match nearest(kind, ACTION_KINDS.into_iter().chain([COMMAND]).chain(own)) {
         Some(near) => format!("there is no kind {kind}: did you mean {near}?"),
-        None => {
-            format!("{refusal}; define a custom kind as [kind.{kind}] in the configuration file")
-        }
+        None => format!(
+            "{refusal}; define a custom kind as [kind.{kind}] in the configuration file; {OTHER_AGENTS}"
+        ),
     }
 }
