@@ -42,6 +42,7 @@ pub(super) static AGENT: Agent = Agent {
         others: &["ANTHROPIC_*", "CLAUDE_CODE_OAUTH_*"],
     },
     billing: billing::claude,
+    unattended_variables: &[],
     child_variables: &[
         "AI_AGENT",
         "CLAUDECODE",

@@ -18,6 +18,7 @@ pub(super) static AGENT: Agent = Agent {
         others: &["OPENAI_*"],
     },
     billing: billing::codex,
+    unattended_variables: &[],
     child_variables: &[
         "CODEX_APPLY_PATCH_*",
         "CODEX_CI",

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::domain::ending::Cost;
+use crate::domain::harmless::uncoloured;
 use crate::domain::payer::Payer;
 use crate::domain::quota::WeeklyUsage;
 use crate::domain::words::shortened_to_bytes;
@@ -125,7 +126,7 @@ impl Cause {
 
 impl Failure {
     pub(super) fn new(cause: Cause, message: &str) -> Failure {
-        Failure { cause, message: shortened_to_bytes(message.trim(), 2000) }
+        Failure { cause, message: shortened_to_bytes(uncoloured(message).trim(), 2000) }
     }
 }
 

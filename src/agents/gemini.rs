@@ -23,6 +23,8 @@ pub(super) static AGENT: Agent = Agent {
     },
     billing: billing::gemini,
     child_variables: &["GEMINI_CLI", "GEMINI_CLI_IDE_*", "GEMINI_CLI_NO_RELAUNCH"],
+    // On a desktop, a missing login would otherwise ask for ever whether to open the browser.
+    unattended_variables: &[("NO_BROWSER", "true")],
     command: &["gemini", "--output-format", "stream-json", "--prompt={prompt}"],
     event_flags: &["--output-format", "stream-json"],
     resume: "--resume",

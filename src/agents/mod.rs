@@ -72,6 +72,8 @@ pub struct Agent {
     billing: fn(&billing::Start<'_>) -> Bill,
     /// The variables that it sets for the commands it runs. `*` ends a prefix.
     pub(crate) child_variables: &'static [&'static str],
+    /// The variables that keep it from waiting for a person. The user's own values win.
+    pub(crate) unattended_variables: &'static [(&'static str, &'static str)],
 
     /// The command of its built-in kind.
     command: &'static [&'static str],

@@ -73,6 +73,7 @@ pub(super) async fn prepare(
                 let command = commands.command_for(&mut start, recorded.as_ref(), allowed)?;
                 check_isolation(&start).map_err(LaunchFailure::Unprepared)?;
                 let mut command = commands.with_environment(command, &start.settings, recorded)?;
+                commands.add_unattended_variables(&mut command, &start);
                 let notes = replace_vanished(&mut command, &start.settings.env);
                 Ok::<_, LaunchFailure>((commands.confined(command, &start.settings), notes))
             });
@@ -294,6 +295,18 @@ ErrorKind::InvalidData => {
         variables.extend(threads.into_iter().chain(self.for_nested_commands(settings)));
         command.env.splice(..0, variables);
         Ok(command)
+    }
+
+    fn add_unattended_variables(&self, command: &mut TaskCommand, start: &TaskStart) {
+        let task = &start.task;
+        let agent = self.settings.adapters.agent_of(&task.action_kind, &task.action_args);
+        // A run of Studio has exactly the environment that it would have without the queue.
+        let Some(agent) = agent.filter(|_| start.settings.studio.is_none()) else { return };
+        for (name, value) in agent.unattended_variables {
+            if command.variable(name).is_none() {
+                command.env.push((name.into(), value.into()));
+            }
+        }
     }
 
     /// What a task's own `leasehold` needs to know. The URL of a shared store stays with the worker, since it grants access.

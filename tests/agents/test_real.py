@@ -177,6 +177,15 @@ class AgentTest(RepositoryTest):
         options = ["--wait", "--idle-timeout", "15s", "--max-failures", "1"]
         self.assertEqual(run("agent", "claude", *options, "script: slow 20"), "." * 20 + ANSWER)
 
+    def test_gemini_without_its_google_login_closes_the_account_on_a_desktop(self):
+        env = {**os.environ, **start_gemini_model(self), "DISPLAY": ":0"}
+        file = Path.home() / ".gemini/settings.json"
+        file.write_text(file.read_text().replace("gemini-api-key", "oauth-personal"))
+        run("agent", "gemini", "--name", "t", "hi", env=env)
+        until(lambda: "is closed: Manual authorization is required" in run("why", "t"))
+        run("cancel", "t")
+        run("limit", "open", "gemini")
+
     def test_gemini_edits_a_file_and_takes_a_reply(self):
         env = {**os.environ, **start_gemini_model(self)}
         answer = run("agent", "gemini", "--name", "t", "--wait", "--model", "gemini-2.5-pro", "hi", env=env)
