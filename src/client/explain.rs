@@ -16,13 +16,11 @@ use crate::domain::run::read_args;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
-use crate::domain::why::NOT_BEFORE;
 use crate::domain::why::resources::free_resources;
 use crate::domain::why::{
-    Finding, Key, SLOTS, SeenLimit, SeenWorker, Surroundings, View, explain_with_quotas,
-    full_workers, paused, unprepared_hosts,
+    Finding, Key, NOT_BEFORE, SLOTS, SeenLimit, SeenWorker, Surroundings, View,
+    explain_with_quotas, full_workers, paused, unprepared_hosts,
 };
-use crate::domain::words::short_id;
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
 use crate::domain::{QueueTime, gpus, payload};

@@ -123,7 +123,8 @@ fn agents_have_answers_and_costs_and_a_reply_settles_a_warning() {
         work(bench);
         let first = report(bench);
         let denied = named(&first["attention"], "fix");
-        assert_eq!(denied["reason"], r#"denied: Write, Bash `python3 -c "open(\"b.txt\",\"w\")"`"#);
+        let calls = r#"denied: Write `a.txt`, Bash `python3 -c "open(\"b.txt\",\"w\")"`; "#;
+        assert!(denied["reason"].as_str().unwrap().starts_with(calls), "{denied}");
         assert_eq!(denied["denied_tools"], json!(["Write", "Bash"]));
         assert_has(first["headline"].as_str().unwrap(), &[": 1 needs you · $0.018"]);
 
