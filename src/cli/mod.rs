@@ -19,6 +19,7 @@ mod place;
 mod private_file;
 mod remote;
 mod signals;
+mod studio_worker;
 mod supervisor;
 mod unattended;
 mod watch;
@@ -336,7 +337,9 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::Start(verb) => return verb.run(store, &configured()?),
         Verb::Serve(verb) => return boxed(|| verb.run(store)).await,
         Verb::Stop(verb) => return boxed(|| async { verb.run(store, &configured()?).await }).await,
-        Verb::Restart(verb) => return verb.run(store, &configured()?),
+        Verb::Restart(verb) => {
+            return boxed(|| async { verb.run(store, &configured()?).await }).await;
+        }
         Verb::Doctor(verb) => {
             return boxed(|| async { verb.run(store, &configured()?).await }).await;
         }

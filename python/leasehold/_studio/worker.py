@@ -22,6 +22,7 @@ ORPHAN_CHECK = 5.0
 async def worker(
     options: list[str], store: str, store_id: str, address: tuple[str, int], db: Any
 ) -> AsyncIterator[Queue]:
+    # src/cli/studio_worker.rs recognizes this worker by its first option.
     child = await asyncio.to_thread(_start, ("--allow-command=li", *options), store, address)
     child.start()
     adopting = asyncio.create_task(_adopt_orphans(child, store_id, db))

@@ -21,6 +21,7 @@ use crate::cli::control::{
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
+use crate::cli::studio_worker::StudioWorker;
 use crate::cli::{unattended, web};
 
 /// Start a worker in the background
@@ -103,12 +104,30 @@ impl Start {
 }
 
 impl Restart {
-    pub(crate) fn run(&self, store: &StoreOption, command: &Command) -> Result<ExitCode, Failure> {
+    pub(crate) async fn run(
+        &self,
+        store: &StoreOption,
+        command: &Command,
+    ) -> Result<ExitCode, Failure> {
         let place = Place::of(&store.url_for_writing()?, &self.worker.state)?;
         self.worker.allow.warn()?;
         let mut words = worker_options("restart");
         words.retain(|word| !word.eq_ignore_ascii_case("--reset"));
-        restart(&place, store, command, self.reset, GivenOptions::read(command, words)?)
+        let given = GivenOptions::read(command, words)?;
+        if place.worker()?.is_none()
+            && let Some(worker) = StudioWorker::find(store, &self.worker.state.directory()?).await?
+        {
+            if !given.is_empty() {
+                return Err(Failure::Refused(
+                    "the worker of this store runs inside Studio, and takes no options here: set them below [worker] in the \
+                     configuration file and restart `leasehold-studio`, or add a second worker with `leasehold start`"
+                        .into(),
+                ));
+            }
+            worker.restart().await?;
+            return Ok(ExitCode::SUCCESS);
+        }
+        restart(&place, store, command, self.reset, given)
     }
 }
 
