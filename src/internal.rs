@@ -1,5 +1,6 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
+pub use crate::agents::li::message_in;
 pub use crate::client::accounts::AccountMove;
 pub use crate::client::batches::{
     Comparison, Configuration, Configurations, Statistic, changed_rows, open_failures,
@@ -17,7 +18,7 @@ pub use crate::client::review::{
     merged_branches, merged_review, range_of, reviewed, save_draft,
 };
 pub use crate::client::studio::{
-    account_variables, environment_of_run, refresh_keys_of_runs, submit_run,
+    account_variables, environment_of_run, probe_accounts_of_runs, refresh_keys_of_runs, submit_run,
 };
 pub use crate::client::work_state::is_piece_of_work;
 pub use crate::domain::cause::cause_of_check;

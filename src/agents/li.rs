@@ -9,9 +9,12 @@ use jiff::tz::TimeZone;
 use regex_lite::Regex;
 use serde::Deserialize;
 
+use super::event::cause_of;
 use super::reset::JUST_OVER;
 use super::summary::{EMPTY_ANSWER, MissingCost};
-use super::{AGENTS, Cause, Event, Failure, Summary, UsageLimit, account, end_of_limit, regex};
+use super::{
+    AGENTS, Agent, Cause, Event, Failure, Summary, UsageLimit, account, end_of_limit, regex,
+};
 use crate::domain::ending::{Cost, Ending};
 use crate::domain::reason::ReasonCode;
 use crate::domain::run::Attempt;
@@ -23,7 +26,12 @@ pub const OVERLOADED: i32 = 75;
 /// How the error of a run begins, and that of a flow's step. In other lines, the model may be talking about a limit.
 const ERRORS: [&str; 2] = ["error: ", "{'error': "];
 /// What `li` writes around the provider's message.
-const BEFORE: [&str; 3] = ["ProviderQuotaError: ", "Failed to stream API call: ", " said: "];
+const BEFORE: [&str; 4] = [
+    "ProviderQuotaError: ",
+    "Failed to stream API call: ",
+    " said: ",
+    "agy returned status=ERROR: ",
+];
 const AFTER: [&str; 2] = [" (api_error_status", "; CLI subprocess"];
 /// Marks a quota error, whatever the message is.
 const MARKS: [&str; 2] = ["ProviderQuotaError: ", "(api_error_status 429)"];
@@ -102,6 +110,11 @@ impl Report {
         summary
     }
 
+    /// Whether the attempt was ended by the error of a provider that is no coding agent.
+    pub fn has_error_of_api(&self) -> bool {
+        self.error.is_some() && self.agent.is_none()
+    }
+
     /// The latest session of Codex, whose file has the account's usage.
     pub fn codex_session(&self) -> Option<String> {
         self.calls.codex_session.clone().or_else(|| self.codex_session.clone())
@@ -110,6 +123,8 @@ impl Report {
     /// Replaces a failure's traceback with the provider's message, or adds warnings to a success.
     pub fn explain(&self, ending: &mut Ending) {
         match self.error.as_deref().filter(|_| ending.reason.code == ReasonCode::EXIT_NONZERO) {
+            // Its verdict already has the message, and lets the task wait.
+            Some(_) if ending.reason.grounds().outage.is_some() => {}
             Some(error) => {
                 *ending = Ending::of_agent(ending.reason.code, ending.exit_code, message_in(error))
             }
@@ -144,13 +159,33 @@ pub fn cause_of_error(error: &str) -> Cause {
     let fatal = format!("Error: {message}");
     account::problem(message)
         .or_else(|| AGENTS.iter().find_map(|agent| (agent.plain_error)(&fatal)))
+        .or_else(|| cause_in_antigravity(message))
         .or_else(|| error.contains("(api_error_status 401)").then_some(Cause::Login))
         .or_else(|| TRANSIENT.is_match(error).then_some(Cause::Transient))
         .or_else(|| MARKS.iter().any(|mark| error.contains(mark)).then_some(Cause::UsageLimit))
         .unwrap_or(Cause::Permanent)
 }
 
-fn message_in(error: &str) -> &str {
+/// lionagi's provider `gemini-code` runs Antigravity's `agy`, and not Gemini CLI.
+fn cause_in_antigravity(message: &str) -> Option<Cause> {
+    const PHRASES: &[(&str, Cause)] = &[
+        ("not logged into Antigravity", Cause::Login),
+        // Without a login, it waits for one in the browser.
+        ("authentication timed out", Cause::Login),
+        ("authentication failed or timed out", Cause::Login),
+        ("Individual quota reached", Cause::UsageLimit),
+        ("Weekly quota reached", Cause::UsageLimit),
+    ];
+    cause_of(message, PHRASES)
+}
+
+/// How to log in to the program that `li` runs for this agent.
+pub(super) fn login(agent: &Agent) -> &'static str {
+    if agent.name == "gemini" { "log in to Antigravity by running `agy`" } else { agent.login }
+}
+
+/// The provider's own message in an error of `li`.
+pub fn message_in(error: &str) -> &str {
     let message = BEFORE
         .iter()
         .fold(error, |text, mark| text.split_once(mark).map_or(text, |(_, rest)| rest));
@@ -193,6 +228,8 @@ mod tests {
             ("Selected model is at capacity.", Cause::Transient),
             ("Not logged in · Please run /login", Cause::Login),
             ("unexpected status 401 Unauthorized", Cause::Login),
+            ("agy returned status=ERROR: authentication failed or timed out", Cause::Login),
+            ("Individual quota reached. Resets in 4h33m29s.", Cause::UsageLimit),
             ("Credit balance is too low", Cause::Credit),
             ("No conversation found with session ID: 1", Cause::SessionLost),
             ("Prompt is too long", Cause::Permanent),

@@ -4,7 +4,7 @@ use super::event::{Cause, Failure};
 use super::instruction::unknown_outcome;
 use super::sandbox::REPAIR;
 use super::summary::EMPTY_ANSWER;
-use super::{Agent, Summary};
+use super::{Agent, Summary, li};
 use crate::domain::agent_options::Access;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::ending::{Ending, Execution, storable};
@@ -32,6 +32,8 @@ impl Verdict {
 /// The task's settings and history, as needed for a verdict.
 pub(crate) struct Circumstances<'a> {
     pub agent: Option<&'static Agent>,
+    /// The agent that has failed inside `li`.
+    pub behind_li: Option<&'static Agent>,
     pub settings: &'a TaskSettings,
     pub has_resumed: bool,
     /// The limits of the task's account.
@@ -89,9 +91,14 @@ impl Circumstances<'_> {
         if summary.has_lost_session() && self.has_resumed && may_start_over {
             return Verdict::StartOver;
         }
-        match self.agent {
-            Some(agent) => self.failed(agent, summary, ending),
-            None => Verdict::Ended(ending),
+        if let Some(agent) = self.agent {
+            return self.failed(agent, summary, ending);
+        }
+        match self.behind_li.zip(summary.failure()) {
+            Some((agent, failure)) if self.closes_account(failure.cause) => {
+                self.account_problem(li::login(agent), failure.cause, &failure.message)
+            }
+            _ => Verdict::Ended(ending),
         }
     }
 
@@ -127,18 +134,7 @@ impl Circumstances<'_> {
             });
         };
         match cause {
-            _ if cause.is_of_account() && !self.limits.is_empty() => {
-                let fix = match cause {
-                    Cause::Login => agent.login,
-                    Cause::Credit => "add credit to the account or raise its spend limit",
-                    _ => "restore the account's access or switch to another account",
-                };
-                Verdict::AccountProblem(storable(&format!(
-                    "{}; {fix}. A task probes the account after 5 minutes and then hourly; to continue at once {}",
-                    shortened_to_bytes(&message, 160),
-                    self.reopening()
-                )))
-            }
+            _ if self.closes_account(cause) => self.account_problem(agent.login, cause, &message),
             Cause::SessionLost if self.settings.reply_to().is_some() => {
                 let why = format!("the session to reply to is lost: {message}");
                 let mut verdict = stopped(AgentFault::SessionLost, &why);
@@ -156,10 +152,31 @@ impl Circumstances<'_> {
         }
     }
 
+    fn closes_account(&self, cause: Cause) -> bool {
+        cause.is_of_account() && !self.limits.is_empty()
+    }
+
+    /// `login` says how to log in to the agent.
+    fn account_problem(&self, login: &str, cause: Cause, message: &str) -> Verdict {
+        let fix = match cause {
+            Cause::Login => login,
+            Cause::Credit => "add credit to the account or raise its spend limit",
+            _ => "restore the account's access or switch to another account",
+        };
+        Verdict::AccountProblem(storable(&format!(
+            "{}; {fix}. A task probes the account after 5 minutes and then hourly; to continue at once {}",
+            shortened_to_bytes(message, 160),
+            self.reopening()
+        )))
+    }
+
     fn reopening(&self) -> String {
         let commands: Vec<String> =
             self.limits.iter().map(|name| format!("`leasehold limit open {name}`")).collect();
-        let keys = if self.settings.snapshot.is_some() {
+        let keys = if self.settings.studio.is_some() {
+            // With --refresh-keys, new runs would still get Studio's old key.
+            " or restart Studio (with the new key, if that has changed)"
+        } else if self.settings.snapshot.is_some() {
             " (with --refresh-keys if the key has changed)"
         } else {
             ""

@@ -1,5 +1,7 @@
 //! Queues the runs of lionagi Studio and refreshes their keys, using the same operations as for other tasks.
 
+use std::collections::BTreeSet;
+
 use super::retry::RetryOptions;
 use super::selection::Selection;
 use super::{Draft, NewTask, Queue};
@@ -10,7 +12,8 @@ use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::environment::{Environment, Variables, providers};
 use crate::error::Error;
-use crate::store::ops::{find_task, list_limits};
+use crate::store::Run;
+use crate::store::ops::{ProbeNow, find_task, list_limits};
 use crate::studio::{PREFIX, RecordedCommand};
 
 /// The variables that select the account of a coding agent. `*` ends a prefix.
@@ -65,8 +68,32 @@ pub async fn submit_run(
     Ok(report.into_queued(&earlier.id)?.id)
 }
 
-/// Gives the tasks of these invocations the provider keys of `caller`, and opens the limits at which the old keys have parked
-/// them. Returns the invocations that are running, since only a waiting task can be changed.
+/// Lets the closed accounts for which these invocations are waiting be probed at once.
+///
+/// # Errors
+/// When the store fails.
+pub async fn probe_accounts_of_runs(queue: &Queue, invocations: &[&str]) -> Result<(), Error> {
+    let closed = queue.next_probes().await?;
+    if closed.is_empty() {
+        return Ok(());
+    }
+    let mut limits = BTreeSet::new();
+    for invocation in invocations {
+        let task = task_of_run(queue, invocation).await?;
+        let Some(task) = task.filter(|task| task.state() == Some(Status::Queued)) else { continue };
+        let names = task.required_capabilities.iter().flat_map(|needs| used(&needs.0));
+        limits.extend(names.filter(|name| closed.contains_key(*name)).map(str::to_owned));
+    }
+    Ok(queue.write(ProbeNow { limits, at: queue.shared.clock.now() }).await?)
+}
+
+async fn task_of_run(queue: &Queue, invocation: &str) -> Result<Option<Run>, Error> {
+    let id = queue.task_id_for_key(&format!("{PREFIX}{invocation}")).await?;
+    queue.read(find_task(id.unwrap_or_default())).await
+}
+
+/// Gives the tasks of these invocations the provider keys of `caller`, and lets them try those at once, whichever limit the old
+/// keys have closed. Returns the invocations that are running, since only a waiting task can be changed.
 ///
 /// # Errors
 /// As [`Queue::submit`].
@@ -77,8 +104,7 @@ pub async fn refresh_keys_of_runs(
 ) -> Result<Vec<String>, Error> {
     let (mut waiting, mut running, mut limits) = (Vec::new(), Vec::new(), Vec::new());
     for invocation in invocations {
-        let id = queue.task_id_for_key(&format!("{PREFIX}{invocation}")).await?;
-        let Some(task) = queue.read(find_task(id.unwrap_or_default())).await? else { continue };
+        let Some(task) = task_of_run(queue, invocation).await? else { continue };
         if task.status_reason_code.as_deref() == Some(ReasonCode::PARKED.as_str()) {
             let names = task.required_capabilities.iter().flat_map(|needs| used(&needs.0));
             limits.extend(names.filter(|name| Agent::named(name).is_some()).map(str::to_owned));
@@ -95,5 +121,6 @@ pub async fn refresh_keys_of_runs(
             queue.open_limit(&limit.name).await?;
         }
     }
+    probe_accounts_of_runs(queue, invocations).await?;
     Ok(running)
 }

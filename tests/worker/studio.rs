@@ -196,6 +196,34 @@ fn a_store_of_our_own_has_no_invocations() {
     });
 }
 
+#[test]
+fn a_rejected_step_closes_only_the_account_of_its_own_agent() {
+    on_engines(|bench| {
+        let output = |words: &[&str]| {
+            let output = bench.program(words).output().unwrap();
+            assert!(output.status.success(), "{output:?}");
+            String::from_utf8(output.stdout).unwrap()
+        };
+        output(&["limit", "set", "claude", "4"]);
+        // A step without an agent has called a provider's API.
+        for (agent, status) in [(json!(null), "retry_wait"), (json!("codex"), "queued")] {
+            let flow = ["submit", "flow", "--uses=claude", "--arg=action_model=claude"];
+            let id = output(&[&flow[..], &["--arg=action_prompt=p"]].concat());
+            let error = "unexpected status 401 Unauthorized";
+            let report = json!({"attempt": 1, "error": error, "agent": agent});
+            let li = format!("echo '{report}' >$LEASEHOLD_TASK_DIR/.leasehold-li.json; exit 1");
+            worker(bench, &["--once"], &li).leaves_with(0);
+            assert_eq!(bench.run(id.trim()).status, status);
+        }
+        let closed = "SELECT name AS value FROM leasehold_limits WHERE closed_until IS NOT NULL";
+        assert_eq!(bench.texts(closed), ["codex"]);
+        worker(bench, &["--once"], "").leaves_with(0);
+        let attempts = "SELECT CAST(lease_attempts AS TEXT) AS value FROM schedule_runs";
+        assert_eq!(bench.texts(attempts), ["1", "1"]);
+        bench.assert_consistent();
+    });
+}
+
 /// A record as the first release with a journal wrote it. Its environment is `PATH=/usr/bin:/bin` and `KEY=kept`.
 const RECORD: &str = r#"{"command": {
     "name": "notes", "kind": "command", "args": "{\"action_command\": \"sh\"}", "is_resume": false, "agent": null,

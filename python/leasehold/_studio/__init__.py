@@ -26,6 +26,9 @@ log = logging.getLogger("uvicorn.error")
 
 
 def agent_of(model: str) -> str | None:
-    """Our name for the coding agent behind a model or provider of lionagi. Its `gemini` is an API."""
+    """Our name for the coding agent behind a model or provider of lionagi.
+
+    Its `gemini` is an API. Its `gemini-code` runs Antigravity, which shares the limit of Gemini CLI.
+    """
     found = re.fullmatch(r"(claude)(?:[-_]code)?|(codex)|(gemini)[-_](?:code|cli)", model.partition("/")[0])
     return next(filter(None, found.groups())) if found else None

@@ -250,6 +250,7 @@ impl Ended<'_> {
             (services.read(|| agent_result(attempt.task_id.clone())).await, self.limits());
         let circumstances = Circumstances {
             agent: self.agent,
+            behind_li: self.behind_li,
             settings,
             has_resumed: self.has_resumed,
             limits: &limits,

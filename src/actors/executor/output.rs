@@ -230,11 +230,13 @@ async fn parked(
     let until = until.unwrap_or(now + UNKNOWN_PAUSE).clamp(now + shortest, now + LONGEST_PAUSE);
     info!(until, what, "parked");
     let why = ended.behind_li.map(|agent| format!("{}: ", agent.name)).unwrap_or_default() + &what;
-    let closes = if seen.wish.is_none() && ended.summary.is_limited_by_model() {
-        Vec::from_iter(limit_of_model(services, ended).await)
-    } else {
-        ended.limits()
-    };
+    let mut closes = ended.limits();
+    if seen.wish.is_none() && ended.summary.is_limited_by_model() {
+        closes = Vec::from_iter(limit_of_model(services, ended).await);
+    } else if seen.li.as_ref().is_some_and(li::Report::has_error_of_api) {
+        // A step that calls a provider's API says nothing about the accounts of the flow's coding agents.
+        closes.retain(|name| Agent::named(name).is_none());
+    }
     Some(Outcome::Parked { until, why, closes })
 }
 
@@ -367,28 +369,12 @@ fn reached(services: &Services, ended: &Ended<'_>, seen: &Seen, now: f64) -> Opt
     let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
     let is_agent = ended.agent.is_some() || words.any(|word| Agent::named(word).is_some());
     summary.usage_limit(is_agent, now, &zone).or_else(|| {
-        // An agent's task closes its limit. Scripts and workflows poll the account instead.
-        let has_limit = ended.agent.is_some() && !ended.limits().is_empty();
+        // An agent's task closes its limit, also behind `li`. Scripts and workflows poll the account instead.
+        let has_limit = ended.agent.or(ended.behind_li).is_some() && !ended.limits().is_empty();
         let failure = summary.failure().filter(|failure| failure.cause.is_of_account())?;
-        let mut what: String = failure.message.lines().next()?.chars().take(200).collect();
-        if seen.li.is_some() && failure.cause == Cause::Login {
-            what += &key_advice(settings, &ended.limits());
-        }
+        let what = failure.message.lines().next()?.chars().take(200).collect();
         (summary.has_failed() && !has_limit).then_some(UsageLimit { until: None, what })
     })
-}
-
-/// How to replace the rejected key of a run of `li`.
-fn key_advice(settings: &TaskSettings, limits: &[String]) -> String {
-    let restart = settings.studio.as_ref().map(|_| "restart Studio with a new key".to_owned());
-    let refresh = limits.first().filter(|_| settings.snapshot.is_some());
-    let refresh = refresh.map(|name| format!("run `leasehold limit open {name} --refresh-keys`"));
-    let ways: Vec<String> = restart.into_iter().chain(refresh).collect();
-    if ways.is_empty() {
-        String::new()
-    } else {
-        format!("; if the key has changed, {}", ways.join(" or "))
-    }
 }
 
 /// The time zone in which a task prints times.

@@ -16,7 +16,8 @@ use leasehold::domain::task::COMMAND;
 use leasehold::environment::Snapshot;
 use leasehold::ids::{IdSource, RandomIds};
 use leasehold::internal::{
-    account_variables, environment_of_run, overridden_login, refresh_keys_of_runs, submit_run,
+    account_variables, environment_of_run, message_in, overridden_login, probe_accounts_of_runs,
+    refresh_keys_of_runs, submit_run,
 };
 use leasehold::process::slot::{Slot, host_id};
 use leasehold::store::{Mode, Store, StoreError};
@@ -54,6 +55,8 @@ enum Verb {
     Cause,
     /// Give the runs on standard input the provider keys of this process, and print those that are running
     Keys,
+    /// Probe the closed accounts for which the runs on standard input are waiting
+    Probe,
     /// Print the tools that were denied in the agent events on standard input. Runs of earlier releases call this
     Denied,
     /// Remove old tasks as `leasehold prune` does, and print their number
@@ -92,17 +95,27 @@ impl StudioBridge {
             Verb::Orphans { store_id } => {
                 json!({ "orphans": Slot::has_orphans(&state_dir, store_id)? })
             }
-            Verb::Cause => match cause_of_error(&std::io::read_to_string(std::io::stdin())?) {
-                Cause::Permanent | Cause::Budget => json!({}),
-                Cause::SessionLost => json!({ "is_session_lost": true }),
-                Cause::Transient => json!({ "stop_with": OVERLOADED }),
-                _ => json!({ "stop_with": 1 }),
-            },
+            Verb::Cause => {
+                let error = std::io::read_to_string(std::io::stdin())?;
+                let message = message_in(&error);
+                match cause_of_error(&error) {
+                    Cause::Permanent | Cause::Budget => json!({}),
+                    Cause::SessionLost => json!({ "is_session_lost": true }),
+                    Cause::Transient => json!({ "stop_with": OVERLOADED, "message": message }),
+                    _ => json!({ "stop_with": 1, "message": message }),
+                }
+            }
             Verb::Keys => {
                 let invocations = std::io::read_to_string(std::io::stdin())?;
                 let invocations: Vec<&str> = invocations.lines().collect();
                 let (queue, caller) = (store.write(Config::default())?, environment::caller());
                 json!({ "running": refresh_keys_of_runs(&queue, &invocations, &caller).await? })
+            }
+            Verb::Probe => {
+                let invocations = std::io::read_to_string(std::io::stdin())?;
+                let invocations: Vec<&str> = invocations.lines().collect();
+                probe_accounts_of_runs(&store.write(Config::default())?, &invocations).await?;
+                json!({})
             }
             Verb::Denied => {
                 let events = std::io::read_to_string(std::io::stdin())?;
@@ -180,7 +193,11 @@ async fn submit(store: &StoreOption, state_dir: &Path, invocation: &str) -> Resu
     let submitted = submit_run(&queue, task, &command).await;
     queue.release(snapshot).await;
     match submitted {
-        Ok(id) => Ok(json!({ "task": id })),
+        Ok(id) => {
+            // The user may have logged in since. A plain Studio would try the account for each new run too.
+            probe_accounts_of_runs(&queue, &[invocation]).await?;
+            Ok(json!({ "task": id }))
+        }
         Err(
             error @ (Error::Submit(_) | Error::Settings(_) | Error::Argument(_) | Error::Retry(_)),
         ) => Ok(json!({ "refused": error.to_string() })),

@@ -9,6 +9,7 @@ use super::conversations::Conversation;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
 use super::results::Sequel;
+use super::state_tokens::add_limit;
 use super::task_results::store_results;
 use super::tasks::{AttemptCost, list_attempts, lost_leases};
 use crate::domain::ending::Cost;
@@ -132,6 +133,10 @@ impl Operation for FinishWith {
         }
         if let Some((limits, why)) = &report.closes {
             close_account(conn, limits, why, &run.task_id, self.0.at)?;
+            // A step of a flow may use an account that its task does not name. Only the limit makes the task wait.
+            for name in limits {
+                add_limit(conn, std::slice::from_ref(&run.task_id), name)?;
+            }
         }
         Ok(status)
     }

@@ -42,6 +42,7 @@ mod output_chunks;
 mod overview;
 mod parked;
 mod pauses;
+mod probe_now;
 mod prune;
 mod questions;
 mod quotas;
@@ -165,6 +166,7 @@ pub use overview::{
 };
 pub(crate) use pauses::paused_scopes;
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
+pub(crate) use probe_now::ProbeNow;
 pub(crate) use prune::resize_cache;
 pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};
 pub(crate) use questions::{unanswered, unanswered_since};

@@ -165,6 +165,8 @@ pub(crate) fn end_invocation(
     }
     let status = match to {
         Status::Completed => "completed",
+        // A parked task has not failed, and resumes by itself.
+        Status::RetryWait if reason.code == ReasonCode::PARKED => "aborted",
         Status::Failed | Status::RetryWait => "failed",
         Status::TimedOut => "timed_out",
         Status::Cancelled | Status::Skipped => "cancelled",
