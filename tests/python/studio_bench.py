@@ -166,6 +166,13 @@ class StudioBench(unittest.TestCase):
     def statuses(self, *invocations):
         return [self.invocation(invocation)["status"] for invocation in invocations]
 
+    def sessions(self, invocation):
+        return [session["status"] for session in self.invocation(invocation)["sessions"]]
+
+    def workers(self):
+        commands = {process.pid: process.info["cmdline"] or () for process in self.processes()}
+        return [pid for pid, command in commands.items() if "worker" in command[1:2]]
+
     def waits(self, invocation, why):
         def is_shown():
             summary = self.invocation(invocation)["status_reason_summary"] or ""

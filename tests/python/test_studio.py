@@ -290,8 +290,9 @@ class BothStores:
         running = self.launch(agent("STEP_slow"))
         self.started("slow")
         parked = self.launch(agent("STEP_one"))
-        self.waits(parked, "restart Studio with a new key")
+        self.waits(parked, "restart Studio (with the new key")
         queued = self.launch(agent("STEP_two"))
+        self.until(lambda: self.sessions(queued) == ["cancelled"])
         self.stop()
         self.start(ANTHROPIC_API_KEY="new")
         self.assertIn("Unfinished runs now use this Studio's ANTHROPIC_API_KEY", self.log())
@@ -300,7 +301,30 @@ class BothStores:
         self.settled()
         self.assertEqual(self.statuses(running), ["completed"])
         attempts = [self.task(f"STEP_{name}")["lease_attempts"] for name in ("slow", "one", "two")]
-        self.assertEqual(attempts, [2, 2, 1])
+        self.assertEqual(attempts, [2, 2, 2])
+
+    def test_a_launch_probes_the_account_that_was_logged_out_also_after_leasehold_restart(self):
+        self.use_steps()
+        self.touch("logged-out")
+        self.start()
+        first = self.launch(agent("STEP_one"))
+        self.waits(first, "Not logged in · Please run /login; log in with `claude auth login`")
+        self.assertEqual(self.sessions(first), ["cancelled"])
+        shown = "SELECT count(*) FROM sessions WHERE status_reason_summary LIKE '%claude auth login%'"
+        self.until(lambda: int(*self.sql(shown)))
+
+        [old] = self.workers()
+        self.assertIn("runs inside Studio", self.cli("restart", "--concurrency=9", code=1))
+        self.assertIn("Studio has restarted its worker", self.cli("restart"))
+        [new] = self.workers()
+        self.assertNotEqual(new, old)
+
+        (self.home / "logged-out").unlink()
+        second = self.launch(agent("STEP_two"))
+        self.settled()
+        self.assertEqual(self.statuses(first, second), ["completed"] * 2)
+        self.assertEqual(self.sessions(first) + self.sessions(second), ["completed"] * 2)
+        self.assertEqual(self.lines("paid"), ["one", "two"])
 
     def test_a_flow_pays_once_through_two_limits_and_a_reboot(self):
         self.use_steps(one=LIMIT, two=LIMIT, three="")
@@ -314,6 +338,7 @@ class BothStores:
             self.until(self.closed_limits)
             self.waits(flow, "parked")
             self.assertEqual(list(self.closed_limits()), ["claude"])
+            self.assertEqual(self.ask(f"/schedules/{schedule}/runs")["runs"][0]["outcome"]["code"], "running")
             resume = f"/runs/{self.invocation(flow)['sessions'][0]['id']}/resume"
             self.assertEqual(self.refused(resume, {"retry_failed": True}), 409)
             self.assertIn("at least $", self.cli("show", "work"))
@@ -325,7 +350,9 @@ class BothStores:
         self.assertEqual(self.runs(schedule), [(0, "completed", 0), (1, "completed", 0)])
         self.assertEqual(self.lines(), ["then"])
         self.assertLessEqual({"one", "two"}, set(self.lines("resumed")))
-        self.assertEqual(self.sql("SELECT status FROM sessions ORDER BY 1"), ["completed"] + ["failed"] * 3)
+        self.assertEqual(self.sessions(flow), ["cancelled"] * 3 + ["completed"])
+        runs = self.ask(f"/schedules/{schedule}/runs")["runs"]
+        self.assertEqual([run["outcome"]["code"] for run in runs], ["run.completed.ok"] * 2)
         self.assertEqual(self.sql("SELECT id FROM branches WHERE status = 'running'"), [])
 
         self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
@@ -712,6 +739,41 @@ class InterfaceTest(Bench):
         self.cli("wait", task)
         self.assertEqual(self.lines("paid"), ["one", "plan", "three", "two"])
         self.assertRegex(self.cli("show", task), "(?s)(?=.*finished outside the queue).*three saw")
+        self.assertNotIn("failed", [row["status"] for row in self.invocations()])
+
+    def test_a_run_waits_for_an_account_that_it_did_not_name_until_resume_or_cancel(self):
+        self.use_steps()
+        self.touch("logged-out")
+        self.start()
+        own = self.cli("submit", "flow", "--arg=action_model=claude", "--arg=action_prompt=work")
+        self.until(self.closed_limits)
+        self.assertIn("limit:claude", self.task(own)["required_capabilities"])
+        self.assertEqual(self.task(own)["lease_attempts"], 1)
+        self.cli("cancel", own)
+        ended = "SELECT status FROM sessions WHERE status_reason_summary LIKE 'Cancelled while%'"
+        self.assertEqual(self.until(lambda: self.sql(ended)), ["cancelled"])
+
+        run = self.launch(agent("STEP_one"))
+        self.until(lambda: self.sessions(run) and self.task("STEP_one")["status"] == "queued")
+        (self.home / "logged-out").unlink()
+        resume = f"/runs/{self.invocation(run)['sessions'][0]['id']}/resume"
+        self.assertEqual(self.refused(resume, {"instruction": "continue"}), 409)
+        self.settled()
+        self.assertEqual((self.statuses(run), self.lines("paid")), (["completed"], ["one"]))
+
+    def test_the_last_overload_fails_the_session_and_a_waiting_run_shows_its_current_reason(self):
+        self.use_steps(one="API Error: 529 Overloaded")
+        self.start()
+        self.cli("pause")
+        run = self.launch(agent("STEP_one"))
+        self.waits(run, "paused")
+        self.cli("edit", "STEP_one", "--max-failures=1")
+        self.cli("limit", "close", "claude")
+        self.cli("resume")
+        self.waits(run, "limit claude")
+        self.cli("limit", "open", "claude")
+        self.settled()
+        self.assertEqual(self.statuses(run) + self.sessions(run), ["failed"] * 2)
 
     def test_detached_li_is_awaited_and_other_leftovers_are_reported(self):
         self.use_steps()

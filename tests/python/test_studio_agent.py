@@ -44,7 +44,7 @@ class RealAgentTest(StudioBench):
         (MOCK / "fault.json").write_text('{"name": "401", "after": 1}')
         self.start(ANTHROPIC_API_KEY="old")
         run = self.launch({"action_kind": "fanout", "action_model": "claude", "action_prompt": "work"})
-        self.waits(run, "restart Studio with a new key")
+        self.waits(run, "restart Studio (with the new key")
         self.stop()
         (MOCK / "fault.json").write_text('{"name": "context", "after": 2}')
         self.env["ANTHROPIC_API_KEY"] = "new"

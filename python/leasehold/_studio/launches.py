@@ -45,6 +45,8 @@ async def admit_resume(runs: Runs, metadata: Json, *, can_wait: bool) -> Json:
         # A new instruction for a running agent is a follow-up, so queue it behind that run.
         if task["status"] == "running" and can_wait and not checkpoint:
             return {"after": task["id"]}
+        # The user may just have logged in, and wants the run to continue.
+        await runs.probe_accounts([row["id"]])
         raise RunResumeInProgressError(
             "This run is still running."
             if task["status"] == "running"

@@ -20,6 +20,8 @@ WAITING = "leasehold_waiting"
 STRANDED = "leasehold_stranded"
 # The reasons that `li kill` writes.
 KILLED = ("run.cancelled.manual_kill", "run.cancelled.force_kill")
+# As in src/domain/scheduling/limit.rs.
+UNTIL_OPENED = 253_402_300_799.0
 MAX_SUMMARY = 4000
 KEYS_PER_QUERY = 500
 
@@ -131,6 +133,22 @@ class Rows:
 
     async def claimed_at(self, task: Task) -> float:
         return next((entry["created_at"] for entry in await self._history(task) if _is_claim(entry)), 0.0)
+
+    async def obstacles(self) -> list[Json]:
+        """The closed limits and the pauses. They change why a task waits without changing the task."""
+        query = """SELECT name, closed_until, reason FROM leasehold_limits WHERE closed_until > ?
+                   UNION ALL SELECT scope, NULL, NULL FROM leasehold_pauses ORDER BY 1"""
+        return await self.db.fetch_all(query, (time.time(),))
+
+    async def closed_account(self, task: Task) -> str | None:
+        """The problem of the account for which a task is waiting, with its remedy."""
+        query = """SELECT l.name, l.reason, CAST(t.required_capabilities AS TEXT) AS needs
+                   FROM leasehold_limits l JOIN schedule_runs t ON t.id = ? AND t.status = 'queued'
+                   WHERE l.probe_at IS NOT NULL AND l.closed_until >= ? ORDER BY l.name"""
+        for row in await self.db.fetch_all(query, (task.id, UNTIL_OPENED)):
+            if f"limit:{row['name']}" in json.loads(row["needs"] or "[]"):
+                return f"limit {row['name']} is closed: {row['reason']}"
+        return None
 
     async def unsettled(self, ended_before: float) -> set[str]:
         """The invocations that are still running although their tasks have ended."""

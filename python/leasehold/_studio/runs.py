@@ -12,7 +12,7 @@ from copy import copy
 from dataclasses import dataclass, field
 
 from .._queue import ENDED, Error, Queue
-from . import Json, bridge, keys, log, sessions, withdrawals
+from . import Json, bridge, interruptions, keys, log, sessions, withdrawals
 from .journal import Journal
 from .rows import CANCELLED, KILLED, Rows, Task, is_busy, is_stranded
 
@@ -38,6 +38,8 @@ class Run:
     changed: asyncio.Event = field(default_factory=asyncio.Event)
     task: Task | None = None
     failures: int = 0
+    # Whether the worker could not be asked why the task waits.
+    is_unexplained: bool = False
 
 
 Steps = Callable[[Run], Awaitable[None]]
@@ -53,6 +55,7 @@ class Runs:
         self._in_order = asyncio.Lock()
         self._watcher: asyncio.Task[None] | None = None
         self._last_problem, self._lacks_results = "", True
+        self._obstacles: list[Json] = []
 
     async def recover(self) -> None:
         """Takes over the runs of the previous Studio, before its scheduler can take them for lost."""
@@ -61,6 +64,17 @@ class Runs:
             log.info("Unfinished runs found in the queue: %d", len(self.active))
         for run in list(self.active.values()):
             await run.accepted.wait()
+        # The user may have logged in before starting Studio again.
+        await self.probe_accounts(list(self.active))
+
+    async def probe_accounts(self, invocations: list[str]) -> None:
+        """Lets these runs try at once whether their closed accounts work again."""
+        if not (invocations and await self.rows.obstacles()):
+            return
+        try:
+            await asyncio.to_thread(bridge.call, "probe", store=self._store, stdin="\n".join(invocations))
+        except Error as error:
+            log.warning("Waiting runs continue only after the next regular probe of their account: %s", error)
 
     def watch(self) -> None:
         """Starts to store outcomes. Studio must have registered its notifications by now."""
@@ -190,13 +204,15 @@ class Runs:
         if invocation["status_reason_code"] in KILLED:
             await self._cancel(task.id)
         elif task.status != "running":
-            if reason := await asyncio.to_thread(self._why, task):
+            reason = await self.rows.closed_account(task) or await asyncio.to_thread(self._why, run, task)
+            if reason:
                 await self.rows.show_running(invocation, reason)
+                await self._tidy(interruptions.show_reason(self.rows.db, task.id, reason))
         # A flow ends its invocation just before it exits. That stands, unless it was an earlier attempt.
         elif is_stranded(invocation) or (invocation["ended_at"] or 0) <= await self.rows.restarted_at(task):
             await self.rows.show_running(invocation, None)
 
-    def _why(self, task: Task) -> str | None:
+    def _why(self, run: Run, task: Task) -> str | None:
         """Returns why a task waits, or None if its status has changed."""
         # Waiting for the worker would hold up the threads that Studio shares with us.
         queue = copy(self._queue)
@@ -204,6 +220,7 @@ class Runs:
         try:
             shown = queue.get(task.id)
         except Error:
+            run.is_unexplained = True
             return "no worker is running"
         if shown["status"] != task.status:
             return None
@@ -248,6 +265,7 @@ class Runs:
                 for run in self.active.values():
                     if tasks.get(run.invocation) != run.task:
                         run.changed.set()
+                await self._explain_again()
                 if time.monotonic() - scanned > SCAN:
                     scanned = time.monotonic()
                     await self._scan()
@@ -259,6 +277,18 @@ class Runs:
             except Exception:
                 log.exception("Cannot read the queue; retrying in %g s", SCAN)
                 await asyncio.sleep(SCAN)
+
+    async def _explain_again(self) -> None:
+        """Wakes the waiting runs whose reason may be out of date."""
+        waiting = [run for run in self.active.values() if run.task and run.task.status != "running"]
+        if not waiting:
+            return
+        earlier = self._obstacles
+        self._obstacles = await self.rows.obstacles()
+        for run in waiting:
+            if run.is_unexplained or self._obstacles != earlier:
+                run.is_unexplained = False
+                run.changed.set()
 
     async def _scan(self) -> None:
         """Takes over the runs that no Studio process follows."""

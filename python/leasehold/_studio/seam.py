@@ -22,6 +22,7 @@ TESTED = "0.36.0"
 
 CONFIG = "lionagi.studio.config:"
 ENGINE = "lionagi.studio.scheduler.engine:"
+GRADING = "lionagi.studio.services.run_view:_grading_session"
 LAUNCHING = "lionagi.studio.services.launches:"
 MAINTENANCE = "lionagi.studio.services.db_maintenance:"
 RESUMING = "lionagi.studio.services.run_resume:"
@@ -65,6 +66,9 @@ PRUNING = Part(
         CONFIG + "PRUNE_KEEP_DAYS": None,
         MAINTENANCE + "prune_old_data": "* keep_days",
     },
+)
+OUTCOMES = Part(
+    "A schedule shows a run that was interrupted and resumed as cancelled", {GRADING: "sessions"}, {}
 )
 LAUNCHES = Part(
     "Launches and resumes are NOT protected: they end with Studio",
@@ -141,7 +145,7 @@ class Seam(Patches):
             log.warning("lionagi %s is untested; leasehold supports lionagi==%s", installed, TESTED)
         # Each attempt checks these itself, and their modules take long to import.
         of_attempts = () if self.is_tested else (needs.CALLS, needs.FLOWS)
-        for part in (OWN_WORKER, CORE, CANCEL, PRUNING, LAUNCHES, SCHEDULES, *of_attempts):
+        for part in (OWN_WORKER, CORE, CANCEL, PRUNING, OUTCOMES, LAUNCHES, SCHEDULES, *of_attempts):
             if not (problem := part.problem()):
                 self.parts.add(part)
                 continue
@@ -161,6 +165,8 @@ class Seam(Patches):
             self._extend_cancel(app, runs)
         if PRUNING in self.parts:
             self._take_over_pruning(runs)
+        if OUTCOMES in self.parts:
+            self._ignore_interruptions()
         if LAUNCHES in self.parts:
             self._route_launches(runs, routing=routing)
             routed += ["launches", "resumes"] if routing else []
@@ -190,6 +196,14 @@ class Seam(Patches):
                 if await runs.owns(invocation):
                     return False
             return await original(db, entity_type, entity_id, **change)
+
+    def _ignore_interruptions(self) -> None:
+        """Studio takes the outcome of a schedule's run from the worst of its sessions."""
+        from .interruptions import CODE
+
+        @self.wrap(GRADING)
+        def grading_session(original: Any, sessions: list[Json]) -> Any:
+            return original([session for session in sessions if session.get("status_reason_code") != CODE])
 
     def _take_over_pruning(self, runs: Runs) -> None:
         """Studio would delete the rows of tasks, and with them costs, links and tasks that are still needed."""

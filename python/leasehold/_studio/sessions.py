@@ -11,7 +11,7 @@ from types import SimpleNamespace
 
 from lionagi.state.db import StateDB
 
-from . import PREFIX, Json
+from . import PREFIX, Json, interruptions
 from .rows import ACTOR
 
 DEAD = "Its process was killed before it could finish."
@@ -19,14 +19,16 @@ USAGE = ("input_tokens", "output_tokens", "total_cost_usd")
 
 
 async def end_dead(db: StateDB, invocation: str) -> None:
-    """Ends the dead sessions of an invocation after its attempt has ended."""
+    """Ends the dead and the waiting sessions of an invocation after its task has ended."""
     for session in await db.list_sessions_for_invocation(invocation):
-        await end_if_dead(db, session)
+        await end_if_dead(db, session, is_resumed=False)
+    await interruptions.settle(db)
 
 
 async def sweep(db: StateDB) -> None:
     """Ends this host's dead sessions, including those of waiting tasks and of tasks that users queued."""
-    query = f"""SELECT s.id FROM sessions s JOIN invocations i ON i.id = s.invocation_id
+    query = f"""SELECT s.id, coalesce(t.status, i.status) AS status
+                FROM sessions s JOIN invocations i ON i.id = s.invocation_id
                 LEFT JOIN leasehold_keys k ON k.key = '{PREFIX}' || i.id
                 LEFT JOIN schedule_runs t ON t.id = k.task_id
                 WHERE s.status = 'running' AND coalesce(t.status, i.status) <> 'running'
@@ -35,10 +37,12 @@ async def sweep(db: StateDB) -> None:
     for row in await db.fetch_all(query):
         session = await db.get_session(row["id"])
         if session and (session["node_metadata"] or {}).get("pid_host", host) == host:
-            await end_if_dead(db, session)
+            # The invocation of a task that a user has queued is aborted if another attempt follows.
+            await end_if_dead(db, session, is_resumed=row["status"] in ("queued", "retry_wait", "aborted"))
+    await interruptions.settle(db)
 
 
-async def end_if_dead(db: StateDB, session: Json) -> None:
+async def end_if_dead(db: StateDB, session: Json, *, is_resumed: bool) -> None:
     if session["status"] != "running" or is_working(session):
         return
     from lionagi.session.signal import _collect_branch_usage
@@ -58,12 +62,11 @@ async def end_if_dead(db: StateDB, session: Json) -> None:
     session = await db.get_session(session["id"]) or session
     if is_working(session):
         return
+    failed = {"new_status": "failed", "reason_code": "run.failed.exception", "reason_summary": DEAD}
     await db.update_status(
         "session",
         session["id"],
-        new_status="failed",
-        reason_code="run.failed.exception",
-        reason_summary=DEAD,
+        **(interruptions.continued("its process was killed") if is_resumed else failed),
         actor=ACTOR,
         expected_statuses={"running"},
         expected_updated_at=session["updated_at"],

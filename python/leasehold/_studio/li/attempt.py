@@ -13,7 +13,7 @@ from lionagi.cli._runs import _RUN_ID_ENV_VAR, _new_run_id
 from lionagi.cli.main import main as li
 from lionagi.ln.concurrency.utils import SigtermInterrupt
 
-from .. import Json
+from .. import Json, interruptions
 from ..patches import DB, Patches
 from . import events, flows, say
 from .calls import Calls
@@ -100,6 +100,8 @@ class Attempt:
             has_failed = entity_type == "session" and change["new_status"] in ("failed", "completed_empty")
             if has_failed and change["reason_code"] != "run.failed.exception":
                 self._verdict = change.get("reason_summary")
+            if has_failed and calls.stop_with:
+                change |= interruptions.waiting(self._progress.task, calls.refusal)
             # A flow ends its invocation and notifies the user, even if it is about to be resumed.
             is_wrong = calls.stop_with or calls.has_last_failed and change["new_status"] == "completed"
             return not (entity_type == "invocation" and is_wrong) and await original(

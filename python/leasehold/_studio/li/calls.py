@@ -36,6 +36,8 @@ class Calls:
         self._in_flight, self._has_lost_work, self._has_empty_answer = 0, False, False
         # The exit code, once a provider has refused a call that may work later.
         self.stop_with: int | None = None
+        # The provider's message.
+        self.refusal = ""
         # The steps that were refused, or not started after that.
         self.postponed: set[str] = set()
         self.has_last_failed = False
@@ -55,11 +57,13 @@ class Calls:
             self._in_flight -= 1
             self.has_last_failed = True
             self._has_lost_work |= _agent(branch) not in EVENTS
-            code = _cause(_described(error)).get("stop_with")
+            cause = _cause(_described(error))
+            code = cause.get("stop_with")
             # A usage limit has the lower code, and outranks an overload.
             if not self.stop_with or code and code < self.stop_with:
                 self.stop_with, self._progress.error = code, _described(error)
                 self._progress.agent = _agent(branch)
+                self.refusal = cause.get("message", str(error))
             if code:
                 self.postponed.add(branch.name)
             raise

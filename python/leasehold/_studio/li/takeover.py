@@ -14,7 +14,7 @@ from lionagi._paths import RUNS_ROOT
 from lionagi.cli._runs import find_branch
 from lionagi.state.db import StateDB
 
-from .. import Json, sessions
+from .. import Json, interruptions, sessions
 from . import say
 from .flows import has_checkpoint
 from .needs import FLOW_KINDS
@@ -40,7 +40,8 @@ async def take_over(kind: str, invocation: str, progress: Progress) -> bool:
             await asyncio.sleep(POLL)
             earlier = await _sessions(db, kind, invocation, progress.run_id)
         for session in earlier:
-            await sessions.end_if_dead(db, session)
+            await sessions.end_if_dead(db, session, is_resumed=True)
+            await interruptions.take_over(db, session, invocation)
         usable = [
             one
             for one in earlier
