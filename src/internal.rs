@@ -1,6 +1,7 @@
 //! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
 
 pub use crate::agents::li::message_in;
+pub use crate::agents::sandbox::broken_sandbox;
 pub use crate::client::accounts::AccountMove;
 pub use crate::client::batches::{
     Comparison, Configuration, Configurations, Statistic, changed_rows, open_failures,

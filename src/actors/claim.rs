@@ -5,6 +5,7 @@ mod fair;
 mod lending;
 mod obstacles;
 mod plan;
+mod sandbox;
 mod stacking;
 
 use std::cell::{Cell, RefCell};
@@ -101,6 +102,8 @@ struct Pass {
     state: Rc<State>,
     /// The pauses at the last look.
     paused: Rc<RefCell<Pauses>>,
+    /// Whether a broken sandbox is being probed.
+    is_probing: Rc<Cell<bool>>,
     /// See [`Claimed::was_refused`].
     was_refused: Rc<Cell<bool>>,
     /// What the last pass has left over.
@@ -134,6 +137,7 @@ impl ClaimActor {
     pub fn new(state: Rc<State>, watch: DeathWatch) -> Self {
         let pass = Pass {
             paused: Rc::default(),
+            is_probing: Rc::default(),
             was_refused: Rc::default(),
             ahead: Rc::default(),
             is_off: Rc::default(),
@@ -319,6 +323,7 @@ impl Pass {
         if self.paused.replace(pauses.clone()) != pauses {
             info!("paused: {pauses}");
         }
+        self.watch_sandbox();
         Ok(pauses.for_worker(&self.offer.capabilities))
     }
 

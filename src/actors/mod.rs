@@ -38,6 +38,7 @@ mod orders;
 pub(crate) mod outbox;
 pub(crate) mod reaper;
 pub(crate) mod recovery;
+pub(crate) mod sandbox;
 pub(crate) mod scheduler;
 pub(crate) mod services;
 pub(crate) mod state;

@@ -1,5 +1,6 @@
 //! Claude Code, with `-p --output-format stream-json --verbose`.
 
+pub(super) mod managed;
 mod quota;
 pub(super) mod settings;
 
@@ -12,7 +13,6 @@ use super::{Agent, Provider, account, billing};
 use crate::domain::ending::Cost;
 use crate::domain::ending::rounded_usd;
 use crate::domain::payer::Payer;
-use crate::process::os::procfs::MOUNT_IN_SANDBOX;
 
 pub(super) static AGENT: Agent = Agent {
     name: "claude",
@@ -73,7 +73,7 @@ pub(super) static AGENT: Agent = Agent {
     budget_flag: Some("--max-budget-usd"),
     reports_weekly_usage: true,
     partial_flag: Some("--include-partial-messages"),
-    sandbox: Sandbox::Bubblewrap(&["bwrap", "socat"], MOUNT_IN_SANDBOX),
+    sandbox: Sandbox::Claude,
     parse,
     plain_error,
     noise: &[],

@@ -54,7 +54,7 @@ pub(super) static AGENT: Agent = Agent {
     reports_weekly_usage: true,
     partial_flag: None,
     // Codex brings its own bubblewrap.
-    sandbox: Sandbox::Bubblewrap(&[], &[]),
+    sandbox: Sandbox::Codex,
     parse,
     plain_error,
     noise: &[

@@ -18,7 +18,7 @@ mod model;
 pub(crate) mod recap;
 mod reset;
 pub(crate) mod rollout;
-mod sandbox;
+pub(crate) mod sandbox;
 mod summary;
 mod surroundings;
 mod transcript;
@@ -37,7 +37,7 @@ pub(crate) use event::is_session;
 pub use event::{Cause, Event, Failure};
 pub(crate) use lines::is_heartbeat;
 pub use reset::{UsageLimit, end_of_limit};
-pub(crate) use sandbox::probe_path;
+pub(crate) use sandbox::{probe_path, reported_fault};
 pub(crate) use summary::MissingCost;
 pub use summary::Summary;
 pub(crate) use surroundings::Surroundings;
@@ -49,7 +49,8 @@ use crate::domain::agent_options::Access;
 use crate::domain::json::Map;
 use crate::domain::kinds::COMMAND;
 use crate::domain::quota::QuotaChange;
-use sandbox::Sandbox;
+use crate::process::namespaces::{Fault, Refused};
+use sandbox::{Problem, Sandbox};
 
 /// All supported agents.
 pub static AGENTS: &[&Agent] = &[&claude::AGENT, &codex::AGENT, &gemini::AGENT];
@@ -157,19 +158,30 @@ impl Agent {
         path: Option<&std::ffi::OsStr>,
     ) -> Option<(String, &'static str)> {
         let here = Surroundings { path: path.map(Into::into), ..Surroundings::own() };
-        let (why, advice) = self.sandbox.problem(&here)?;
+        let (why, advice) = self.sandbox.probe(&here).err()?.in_words();
         Some((format!("the sandbox of {} is unavailable ({why})", self.title), advice))
     }
 
-    /// Why the sandbox is installed, but fails every command. The agent does not report that. This blocks.
-    pub(crate) fn sandbox_fault(&self, here: &Surroundings) -> Option<String> {
-        let problem = self.sandbox.problem(here);
-        problem.filter(|(_, advice)| *advice == sandbox::REPAIR).map(|(why, _)| why)
+    /// Why the sandbox is installed, but fails every command. This blocks.
+    pub(crate) fn sandbox_fault(&self, here: &Surroundings) -> Option<Fault> {
+        match self.sandbox.probe(here) {
+            Err(Problem::Broken(fault)) => Some(fault),
+            Ok(()) | Err(Problem::NeedsContainer | Problem::Missing(_)) => None,
+        }
     }
 
-    /// Whether its sandbox starts. This blocks.
+    /// Whether commands are confined, so that none runs outside the sandbox. This blocks.
     pub(crate) fn has_sandbox(&self, here: &Surroundings) -> bool {
-        self.sandbox.problem(here).is_none()
+        match self.sandbox.probe(here) {
+            Ok(()) => true,
+            Err(Problem::Broken(fault)) => fault.refused == Refused::Nesting,
+            Err(Problem::NeedsContainer | Problem::Missing(_)) => false,
+        }
+    }
+
+    /// Whether the sandbox has all that it needs. This blocks.
+    pub(crate) fn passes_sandbox_probe(&self, here: &Surroundings) -> bool {
+        self.sandbox.probe(here).is_ok()
     }
 }
 

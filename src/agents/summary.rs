@@ -69,6 +69,8 @@ pub struct Summary {
     pub(super) denied_calls: DeniedCalls,
     pub(crate) sandbox_fault: Option<String>,
     pub(crate) has_run_command: bool,
+    /// The number of commands, without those that were denied or whose sandbox has failed.
+    pub(crate) started_commands: i32,
     failure: Option<Failure>,
     quota: Option<UsageLimit>,
     is_quota_of_model: bool,
@@ -146,6 +148,11 @@ impl Summary {
             (self.failure, self.quota, self.has_ended) = (None, None, false);
             self.has_output = true;
         }
+        self.started_commands = self.started_commands.saturating_add(match &event {
+            Event::Tool { name, .. } if name == "Bash" => 1,
+            Event::DeniedCommand(_) | Event::SandboxFailed(_) => -1,
+            _ => 0,
+        });
         match event {
             Event::Session(id) => {
                 self.session.get_or_insert_with(|| id.clone());
@@ -252,6 +259,7 @@ impl Summary {
             is_stopped_by_hook: self.is_stopped_by_hook,
             sandbox_fault: self.sandbox_fault,
             has_run_command: self.has_run_command,
+            started_commands: self.started_commands,
         })
     }
 
@@ -264,6 +272,7 @@ impl Summary {
             denied_calls: turn.denied_calls,
             sandbox_fault: turn.sandbox_fault,
             has_run_command: turn.has_run_command,
+            started_commands: turn.started_commands,
             is_stopped_by_hook: turn.is_stopped_by_hook,
             has_ended: true,
             tail: self.tail,

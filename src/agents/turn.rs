@@ -16,6 +16,8 @@ pub(crate) struct Turn {
     pub(super) has_run_command: bool,
     #[serde(default)]
     pub(super) is_stopped_by_hook: bool,
+    #[serde(default)]
+    pub(super) started_commands: i32,
 }
 
 /// A turn whose check was interrupted, with what its contract looks at.

@@ -2,7 +2,6 @@
 
 use super::event::{Cause, Failure};
 use super::instruction::unknown_outcome;
-use super::sandbox::REPAIR;
 use super::summary::EMPTY_ANSWER;
 use super::{Agent, Summary, li};
 use crate::domain::agent_options::Access;
@@ -14,6 +13,7 @@ use crate::domain::reason::ReasonCode;
 use crate::domain::settings::TaskSettings;
 use crate::domain::words::shortened_to_bytes;
 use crate::domain::work::payment::{self, AgentFault, Payment, Setback};
+use crate::process::namespaces::Fault;
 
 pub(crate) enum Verdict {
     Ended(Ending),
@@ -43,7 +43,7 @@ pub(crate) struct Circumstances<'a> {
     pub denied_before: Vec<String>,
     pub leftovers: Option<String>,
     /// Why the sandbox could not start.
-    pub sandbox_fault: Option<String>,
+    pub sandbox_fault: Option<Fault>,
     /// The outcome that the agent has named, and the rest of its answer.
     pub declared: Option<(AgentOutcome, String)>,
 }
@@ -188,8 +188,9 @@ impl Circumstances<'_> {
         let mut denied = self.denied_before;
         denied.retain(|tool| !summary.denied().contains(tool));
         denied.extend_from_slice(summary.denied());
-        let sandbox = self.sandbox_fault.map(|why| {
-            format!("the sandbox could not start, so commands failed ({why}); {REPAIR}")
+        let sandbox = self.sandbox_fault.map(|fault| {
+            let why = &fault.message;
+            format!("the sandbox could not start, so commands failed ({why}); {}", fault.remedy())
         });
         let denied = summary.denied_calls.warning(denied, self.settings);
         let stopped = summary

@@ -6,6 +6,7 @@ use leasehold::internal::os::cgroups_of;
 use leasehold::internal::{Inhibitor, has_system_bus, overridden_login};
 use rustix::process::{Pid, getpid};
 
+use super::args::agent_kinds;
 use super::args::environment::caller;
 use super::args::worker::{REPOSITORIES, WorkerOptions};
 use super::control::{options_of, variable_of, variables_of};
@@ -42,11 +43,12 @@ fn billing(agent: &Agent, worker: Pid) -> Option<Verdict> {
     overridden_login(agent, &caller()).or_else(of_worker).map(Err)
 }
 
-/// Prints the checks that have failed.
+/// Prints the checks that have failed, and the sandboxes that are broken. `doctor` has its own lines for those.
 pub(crate) fn warn(checks: Vec<(&str, Verdict)>) {
     for (what, todo) in checks.into_iter().filter_map(|(_, verdict)| verdict.err()) {
         failure::say(&format!("warning: {what}; {todo}"));
     }
+    agent_kinds::warn_of_broken_sandboxes();
 }
 
 fn sleep(options: &WorkerOptions) -> Option<Verdict> {

@@ -9,6 +9,7 @@ use super::{NewTask, Queue};
 use crate::domain::capability::{SNAPSHOTS, are_permitted};
 use crate::domain::claim_plan::{lacking_plan, required_tokens};
 use crate::domain::limit::{Limit, used};
+use crate::domain::pause::Scope;
 use crate::domain::programs::Programs;
 use crate::domain::reason::ReasonCode;
 use crate::domain::resources::Amounts;
@@ -18,7 +19,7 @@ use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::resources::free_resources;
 use crate::domain::why::{
-    Finding, Key, NOT_BEFORE, SLOTS, SeenLimit, SeenWorker, Surroundings, View,
+    Finding, Key, NOT_BEFORE, SLOTS, SeenLimit, SeenWorker, Surroundings, View, broken_sandboxes,
     explain_with_quotas, full_workers, paused, unprepared_hosts,
 };
 use crate::domain::words::short_id;
@@ -28,7 +29,7 @@ use crate::error::Error;
 use crate::process::machine_lock::LockState;
 use crate::store::ops::{
     Circumstances, SeeCircumstances, WorkerReport, count_ahead, find_key, find_task, host_reports,
-    list_steps, members_among, snapshots_of, task_pauses, traits_of,
+    list_steps, members_among, sandboxed_items, snapshots_of, task_pauses, traits_of,
 };
 use crate::store::{Run, Worker};
 
@@ -121,6 +122,11 @@ impl Queue {
             true => HashMap::new(),
             false => self.read(traits_of(queued().map(|task| task.id.clone()).collect())).await?,
         };
+        let mut items = HashSet::new();
+        if around.pauses.iter().any(|pause| matches!(pause.scope, Scope::Todo(_))) {
+            let ids = queued().map(|task| task.id.clone()).collect();
+            items = self.read(sandboxed_items(ids)).await?;
+        }
         let interrupted = self.interrupted(tasks).await?;
         let findings = |task: &Run| {
             // Nothing else about such a row matters.
@@ -167,6 +173,12 @@ impl Queue {
                 );
             }
             let first = [pauses.remove(&task.id), lost, stacks.remove(&task.id)];
+            if items.contains(&task.id) {
+                // It comes before a full limit, which would not keep the task waiting for long.
+                let place = found.iter().position(|it| it.blocks && it.check == "limit");
+                let place = place.unwrap_or(found.len());
+                found.splice(place..place, broken_sandboxes(&view, &around));
+            }
             first.into_iter().flatten().chain(found).chain(others).collect()
         };
         Ok(tasks.iter().map(findings).collect())

@@ -18,7 +18,7 @@ use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::domain::timestamp;
-use crate::domain::why::{BILLING, Finding, HOST, Short};
+use crate::domain::why::{BILLING, Finding, HOST, SANDBOX, Short};
 use crate::domain::work::released::Section;
 use crate::error::Error;
 use crate::report::phrases::command_of;
@@ -40,9 +40,10 @@ const MAX_OTHERS: usize = 10;
 const MAX_BATCH_FAILURES: usize = 3;
 const MAX_COMMAND: usize = 500;
 /// The checks that waiting alone does not pass. Closed limits are reported apart.
-const OBSTACLES: [&str; 11] = [
+const OBSTACLES: [&str; 12] = [
     HOST,
     BILLING,
+    SANDBOX,
     "worker",
     "adapter",
     "command",
@@ -455,7 +456,12 @@ fn add_unfinished(report: &mut Report, seen: &Overview, labels: &Labels) {
 fn blocked(seen: &Overview, waiting: usize) -> Vec<BlockedTasks> {
     if seen.workers.is_empty() {
         let first = seen.interrupted.first().or(seen.waiting.first().map(|waiting| &waiting.first));
-        let reason = "no worker is running; run `leasehold start`".into();
+        let mut reason = "no worker is running; run `leasehold start`".to_owned();
+        // That alone would not start these.
+        let mut found = seen.waiting.iter().flat_map(|waiting| &waiting.found);
+        if let Some(paused) = found.find(|finding| finding.check == SANDBOX) {
+            reason += &format!(". Also, {}", masked(&paused.what));
+        }
         return Vec::from_iter(first.map(|task| BlockedTasks {
             task_id: task.id.clone(),
             count: waiting,

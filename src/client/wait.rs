@@ -16,7 +16,7 @@ use crate::domain::event::EventId;
 use crate::domain::pause::{Scope, TaskPause};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
-use crate::domain::why::{Finding, UNPREPARED};
+use crate::domain::why::{Finding, SANDBOX, UNPREPARED};
 use crate::domain::worktree;
 use crate::error::Error;
 use crate::guardian::WaitFile;
@@ -102,6 +102,8 @@ pub enum Stall {
     TaskPaused(TaskPause),
     /// No host can start one of the tasks. These are their reasons.
     Unprepared(Vec<String>),
+    /// One of the tasks is from `todo`, and every host that could run it has a broken sandbox. The text has the remedy.
+    BrokenSandbox(String),
 }
 
 impl fmt::Display for Stall {
@@ -110,6 +112,7 @@ impl fmt::Display for Stall {
             Stall::NoWorker => f.write_str("no worker is running"),
             Stall::WorkersBlocked(why) => write!(f, "no worker can start tasks: {why}"),
             Stall::Unprepared(reasons) => write!(f, "a task is waiting: {}", reasons.join("; ")),
+            Stall::BrokenSandbox(words) => f.write_str(words),
             Stall::Paused(Scope::Queue) => f.write_str("the queue is paused"),
             Stall::Paused(scope) => write!(f, "{scope} is paused"),
             Stall::TaskPaused(pause) => write!(f, "{pause} is paused"),
@@ -333,6 +336,9 @@ impl Queue {
         }
         let workers = self.live_workers().await?;
         let mut pauses = self.pauses().await?;
+        // Such a pause stalls only some tasks.
+        let is_todo_paused =
+            pauses.extract_if(.., |it| matches!(it.scope, Scope::Todo(_))).count() > 0;
         // While another host works, a paused one stalls nothing.
         if workers.iter().any(|worker| !worker.is_paused(&pauses)) {
             pauses.retain(|pause| !matches!(pause.scope, Scope::Host(_)));
@@ -345,13 +351,19 @@ impl Queue {
             .into_iter()
             .chain(pauses)
             .chain(own.into_iter().next().map(Stall::TaskPaused))
-            .chain(self.unprepared(ids).await?)
+            .chain(self.unprepared(ids, is_todo_paused).await?)
             .collect())
     }
 
     /// Finds a task among the first of a wait, or the next of its batch, that no host can start.
-    async fn unprepared(&self, ids: &[String]) -> Result<Option<Stall>, Error> {
-        if self.read(host_reports()).await?.values().all(|host| host.obstacles.is_empty()) {
+    async fn unprepared(
+        &self,
+        ids: &[String],
+        is_todo_paused: bool,
+    ) -> Result<Option<Stall>, Error> {
+        if !is_todo_paused
+            && self.read(host_reports()).await?.values().all(|host| host.obstacles.is_empty())
+        {
             return Ok(None);
         }
         let mut tasks =
@@ -366,7 +378,11 @@ impl Queue {
             let of_hosts = found.into_iter().filter(|it| it.check == UNPREPARED && it.blocks);
             of_hosts.map(|it| it.short.words).collect::<Vec<_>>()
         };
-        let mut all = self.why_each(&tasks).await?.into_iter().map(reasons);
+        let all = self.why_each(&tasks).await?;
+        if let Some(found) = all.iter().flatten().find(|it| it.check == SANDBOX && it.blocks) {
+            return Ok(Some(Stall::BrokenSandbox(found.what.clone())));
+        }
+        let mut all = all.into_iter().map(reasons);
         Ok(all.find(|reasons| !reasons.is_empty()).map(Stall::Unprepared))
     }
 }

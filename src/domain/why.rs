@@ -6,6 +6,7 @@ pub(crate) mod limits;
 mod obstacles;
 mod paths;
 pub(crate) mod resources;
+mod sandbox;
 mod turns;
 mod view;
 
@@ -13,6 +14,7 @@ pub(crate) use hosts::missing_host;
 pub(crate) use limits::{BILLING, explain_with_quotas};
 pub use obstacles::UNPREPARED;
 pub(crate) use obstacles::unprepared_hosts;
+pub(crate) use sandbox::{SANDBOX, broken_sandboxes};
 pub use view::{Key, SeenLimit, SeenWorker, Surroundings, View};
 
 use std::fmt::Display;

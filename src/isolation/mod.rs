@@ -14,7 +14,7 @@ mod view;
 use std::ffi::OsString;
 use std::fs;
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::time::SystemTime;
 
 use serde::{Deserialize, Serialize};
@@ -25,15 +25,12 @@ pub(crate) use view::View;
 use crate::domain::isolation::Isolation;
 use crate::environment::Variables;
 use crate::process::disk::is_real;
-use crate::process::os::procfs::restricts_namespaces;
+use crate::process::namespaces::{self, Needs, try_run};
 use crate::process::program::find;
 use crate::process::search_path::absolute_only;
 use crate::process::temp_file::OwnedFile;
 use mounts::{Mount, Mounts};
 
-const CONTAINER_MARKS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
-const NAMESPACES: [&str; 5] =
-    ["--unshare-user", "--unshare-pid", "--unshare-ipc", "--cap-drop", "ALL"];
 /// The sandbox writes to this file before it runs the command.
 const STARTED: &str = "/tmp/.leasehold/started";
 /// The sandbox fails to start if a path vanishes just before it is mounted, so the start is retried.
@@ -97,66 +94,40 @@ impl Isolator {
         let path = absolute_only(self.path.as_deref());
         let program = find("bwrap".as_ref(), Some(&path), None)
             .map_err(|_| "isolation needs bwrap; install the package bubblewrap".to_owned())?;
-        let start = |has_proc: bool| {
-            let found =
-                Bubblewrap { program: program.clone(), has_proc, queue: self.queue.clone() };
-            found.try_mounts(level, &Mounts::of_machine(has_proc)).map(|()| found)
-        };
-        start(true).or_else(|why| match start(false) {
-            Ok(weaker) if self.may_share_proc => Ok(weaker),
-            weaker => {
-                let is_contained = CONTAINER_MARKS.iter().any(|mark| fs::metadata(mark).is_ok());
-                let remedy = remedy(weaker.is_ok(), restricts_namespaces(), is_contained);
-                Err(format!("isolation cannot start ({why}); {remedy}"))
+        let needs =
+            Needs { flags: &flags(level), may_share_proc: self.may_share_proc, nests: false };
+        match namespaces::probe(&program, needs) {
+            Ok(started) => {
+                Ok(Bubblewrap { program, has_proc: started.has_proc, queue: self.queue.clone() })
             }
-        })
+            Err(fault) => {
+                Err(format!("isolation cannot start ({}); {}", fault.message, fault.remedy()))
+            }
+        }
     }
 }
 
-fn remedy(lacks_only_proc: bool, is_restricted: bool, is_contained: bool) -> &'static str {
-    match (lacks_only_proc, is_contained, is_restricted) {
-        (true, ..) => {
-            "start the container with --security-opt systempaths=unconfined, or set sandbox.enableWeakerNestedSandbox in Claude Code's \
-             settings, which leaves the machine's processes visible"
-        }
-        (_, true, _) => {
-            "start the container with --security-opt seccomp=unconfined --security-opt apparmor=unconfined --security-opt \
-             systempaths=unconfined"
-        }
-        (.., true) => {
-            "AppArmor restricts user namespaces, as on Ubuntu 24.04: put `abi <abi/4.0>, profile bwrap /usr/bin/bwrap \
-             flags=(unconfined) { userns, }` into /etc/apparmor.d/bwrap, and run `sudo systemctl reload apparmor`"
-        }
-        _ => {
-            "allow unprivileged user namespaces: on Ubuntu 24.04 with an AppArmor profile for bwrap, in a container with \
-             --security-opt seccomp=unconfined, and elsewhere with the sysctl user.max_user_namespaces"
-        }
-    }
+/// What a level needs besides namespaces for users and processes.
+fn flags(level: Isolation) -> Vec<&'static str> {
+    let mut flags = vec!["--unshare-ipc", "--cap-drop", "ALL"];
+    flags.extend(level.is_offline().then_some("--unshare-net"));
+    flags
 }
 
 impl Bubblewrap {
     fn arguments(&self, level: Isolation, mounts: &Mounts) -> Vec<OsString> {
-        let flags = NAMESPACES.into_iter().chain(level.is_offline().then_some("--unshare-net"));
+        let flags = ["--unshare-user", "--unshare-pid"].into_iter().chain(flags(level));
         let program = self.program.clone().into_os_string();
         [program].into_iter().chain(flags.map(Into::into)).chain(mounts.arguments()).collect()
-    }
-
-    /// Starts a sandbox that does nothing. An error has the words of bubblewrap.
-    fn try_mounts(&self, level: Isolation, mounts: &Mounts) -> Result<(), String> {
-        let mut trial = Command::new(&self.program);
-        trial.args(&self.arguments(level, mounts)[1..]).args(["--", "/bin/sh", "-c", ":"]);
-        match trial.stdin(Stdio::null()).output() {
-            Ok(output) if output.status.success() => Ok(()),
-            Ok(output) => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
-            Err(error) => Err(error.to_string()),
-        }
     }
 
     /// An overlay needs bubblewrap 0.11, and a directory without mounts in it.
     fn can_overlay(&self, directories: &[PathBuf]) -> bool {
         let mut mounts = Mounts::of_machine(self.has_proc);
         directories.iter().for_each(|directory| mounts.put(directory, Mount::Overlay));
-        self.try_mounts(Isolation::Files, &mounts).is_ok()
+        let mut trial = Command::new(&self.program);
+        trial.args(&self.arguments(Isolation::Files, &mounts)[1..]);
+        try_run(trial.args(["--", "/bin/sh", "-c", ":"])).is_ok()
     }
 
     /// Wraps a command with its whole environment. It keeps the current directory.
@@ -215,17 +186,5 @@ impl Drop for Isolated {
             // Most of them do not exist.
             let _ = fs::remove_file(path).or_else(|_| fs::remove_dir_all(path));
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_remedy_fits_the_machine() {
-        assert!(remedy(false, true, false).contains("/etc/apparmor.d/bwrap"));
-        assert!(remedy(false, true, true).contains("seccomp=unconfined"));
-        assert!(remedy(true, false, true).contains("enableWeakerNestedSandbox"));
     }
 }

@@ -18,6 +18,7 @@ mod files;
 pub(crate) mod inhibitor;
 mod locks;
 pub(crate) mod login;
+pub(crate) mod namespaces;
 pub(crate) mod os;
 pub mod peer;
 pub(crate) mod shutdown;

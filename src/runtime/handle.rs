@@ -8,6 +8,7 @@ use tokio::sync::broadcast;
 
 use crate::actors::ActorName;
 use crate::actors::outbox::announcer;
+use crate::actors::sandbox::resume_if_repaired;
 use crate::actors::services::Services;
 use crate::actors::state::{TaskEnded, Ticked};
 use crate::actors::supervisor::crash::{Crash, Crashed};
@@ -139,6 +140,8 @@ impl Handle {
         if outstanding().await? {
             return Ok(true);
         }
+        // The first tick may not have probed the sandbox yet.
+        Box::pin(resume_if_repaired(&self.services)).await?;
         // The last merge may have made way for a stacked task.
         Box::pin(self.queue.tend_stacks()).await?;
         outstanding().await

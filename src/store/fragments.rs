@@ -177,7 +177,7 @@ impl QueryFragment<MultiBackend> for NotPaused<'_> {
                 Scope::Queue => " AND 1 = 0",
                 Scope::Kind(_) => " AND action_kind <> ",
                 Scope::Target(_) => " AND coalesce(execution_target, '') <> ",
-                Scope::Host(_) => "",
+                Scope::Host(_) | Scope::Todo(_) => "",
             });
             if let Scope::Kind(value) | Scope::Target(value) = scope {
                 out.push_bind_param::<Text, String>(value)?;

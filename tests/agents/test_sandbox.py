@@ -2,9 +2,10 @@
 
 import json
 import os
+import subprocess
 from pathlib import Path
 
-from real import RepositoryTest, committed, git, requests, run, show
+from real import RepositoryTest, committed, git, requests, run, show, until
 
 
 def work(agent, steps, *options):
@@ -79,3 +80,64 @@ class SandboxTest(RepositoryTest):
             # A message lists the tools that are loaded on demand, one on each line.
             offered = set(json.dumps(requests()[-1]["request"]["messages"]).split(r"\n"))
             self.assertEqual((offered & {"WebFetch", "WebSearch"}, task["denied_tools"]), (expected, []))
+
+
+def without_nesting() -> list[str]:
+    """Returns a wrapper in which bubblewrap starts, but nothing inside it can create a namespace, as on Ubuntu 25.10.
+
+    It uses up the kernel's limit on the depth of user namespaces.
+    """
+    level = ["unshare", "--user", "--map-current-user"]
+    sandbox = ["bwrap", "--unshare-user", "--ro-bind", "/", "/", "--dev", "/dev", "true"]
+    wrapper: list[str] = []
+    while subprocess.run(wrapper + level + sandbox, capture_output=True, check=False).returncode == 0:
+        wrapper += level
+    return wrapper
+
+
+class BrokenSandboxTest(RepositoryTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.wrapper = without_nesting()
+        self.addCleanup(subprocess.run, ["leasehold", "stop"], capture_output=True, check=False)
+
+    def broken(self, *arguments: str) -> str:
+        """Runs leasehold with the fault, and returns all that it has printed."""
+        command = [*self.wrapper, "leasehold", *arguments]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=180, check=False)
+        return done.stdout + done.stderr
+
+    def test_the_list_waits_after_one_fault_until_the_probe_passes(self) -> None:
+        warning = "the sandbox of Claude Code is unavailable"
+        self.assertNotIn(warning, run("doctor"))
+        self.assertIn(warning, self.broken("doctor"))
+        self.assertIn(warning, self.broken("start"))
+        run("stop")
+
+        Path("TODO.md").write_text("".join(f"- script: shell touch {name}\n" for name in "abc"))
+        self.assertEqual(self.broken("todo", "--agent=claude", "--max-parallel=1").count(warning), 1)
+        until(lambda: show("todo.1")["status_reason_code"] == "run.queued.sandbox")
+        self.assertIn("apply-seccomp", run("why", "todo.2", code=1))
+        run("stop")
+
+        paid = len(requests())
+        self.assertIn("leasehold resume --host", self.broken("worker", "--until-empty"))
+        self.assertEqual(len(requests()), paid)
+        self.assertEqual([show(f"todo.{number}")["lease_attempts"] for number in (1, 2, 3)], [1, 0, 0])
+
+        run("worker", "--until-empty", "--log", "error")
+        self.assertEqual(run("pause", "--list", "--json"), "[]")
+        self.assertIn("the sandbox could not start, so run them again", json.dumps(requests()[paid]))
+        self.assertEqual([show(f"todo.{number}")["status"] for number in (1, 2, 3)], ["completed"] * 3)
+        self.assertLessEqual({"b", "c"}, set(git("diff", "--name-only", "main", "leasehold-merged/main").split()))
+
+    def test_the_setting_that_the_remedy_names_repairs_it_under_a_running_worker(self) -> None:
+        Path("TODO.md").write_text("- script: shell touch a\n- script: shell touch b\n")
+        self.broken("todo", "--agent=claude", "--max-parallel=1")
+        until(lambda: show("todo.1")["status_reason_code"] == "run.queued.sandbox")
+
+        settings = Path.home() / ".claude/settings.json"
+        settings.write_text('{"sandbox": {"network": {"allowAllUnixSockets": true}}}')
+        self.addCleanup(settings.unlink)
+        until(lambda: show("todo.2")["status"] == "completed")
+        self.assertIn("b", committed("todo.2"))

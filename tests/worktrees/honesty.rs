@@ -1,6 +1,8 @@
 //! What an agent's result says: questions, warnings, and checks that do not start.
 
 use crate::worktrees::support::{COMMIT, assert_has, in_repo, in_repo_on_engines};
+use leasehold::internal::isolation_problem;
+use leasehold::types::Isolation;
 
 #[test]
 fn a_question_fails_once_halts_nothing_and_its_reply_brings_back_the_dependents() {
@@ -155,10 +157,13 @@ fn a_sandbox_that_cannot_start_on_the_worker_needs_attention() {
     in_repo(|repo| {
         repo.sh(r#"mkdir ~/bin; printf '#!/bin/sh\ncase "$*" in *--proc*) echo no proc >&2; exit 1; esac' | tee ~/bin/socat >~/bin/bwrap
                    chmod +x ~/bin/*; echo 'PATH=~/bin:$PATH' >~/profile"#);
-        assert_has(
-            repo.agent("t", &[], "touch x; echo Done >~/answer-$LEASEHOLD_TASK_ID"),
-            "could not start, so commands failed (no proc)",
-        );
+        let script = "touch $LEASEHOLD_TASK_ID; echo Done >~/answer-$LEASEHOLD_TASK_ID";
+        // Claude Code prefers a bubblewrap that the user cannot replace.
+        if isolation_problem(Isolation::Full).is_none() && repo.sh("id -u") != "0" {
+            assert_eq!(repo.agent("first", &[], script), "");
+        }
+        repo.sh("ln -s $(dirname $(command -v git)) ~/system; echo 'PATH=~/bin:${PATH%%:*}:~/system' >~/profile");
+        assert_has(repo.agent("t", &[], script), "could not start, so commands failed (no proc)");
     });
 }
 

@@ -25,6 +25,7 @@ mod partial_clones;
 mod preparing;
 mod projects;
 mod reviewing;
+mod sandboxes;
 mod stacking;
 mod states;
 pub(crate) mod support;

@@ -20,7 +20,12 @@ const SKIP_FOR: Duration = Duration::from_secs(10);
 pub(super) struct Skips(HashMap<String, (Position, Instant)>);
 
 impl Pass {
+    /// Whether the class of a task does not show if this worker may claim it.
     pub(super) fn has_obstacles(&self) -> bool {
+        self.has_host_obstacles() || self.is_todo_paused()
+    }
+
+    fn has_host_obstacles(&self) -> bool {
         let services = &self.state.services;
         services.is_store_shared && services.obstacles().are_active(services.clock.now())
     }
@@ -30,7 +35,8 @@ impl Pass {
         &self,
         tasks: &mut Vec<QueuedTask>,
     ) -> Result<(), StoreError> {
-        if !self.has_obstacles() || tasks.is_empty() {
+        self.drop_paused_items(tasks).await?;
+        if !self.has_host_obstacles() || tasks.is_empty() {
             return Ok(());
         }
         let services = &self.state.services;
@@ -46,7 +52,11 @@ impl Pass {
     /// Where to begin reading a class. Otherwise each pass would read all of a batch that this host cannot run.
     pub(super) fn skipped(&self, class: &ReadyClass) -> Option<Position> {
         let skips = self.skips.borrow();
-        skips.0.get(class.name()).filter(|_| self.has_obstacles()).map(|(after, _)| after.clone())
+        skips
+            .0
+            .get(class.name())
+            .filter(|_| self.has_host_obstacles())
+            .map(|(after, _)| after.clone())
     }
 
     pub(super) fn skip(&self, class: &ReadyClass, after: Position) {

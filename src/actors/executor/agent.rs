@@ -3,11 +3,12 @@
 use tracing::warn;
 
 use super::{bounds, host, outage};
+use crate::actors::sandbox;
 use crate::actors::services::Services;
 use crate::agents::instruction::without_subject;
 use crate::agents::{
-    Agent, Briefing, Circumstances, MissingCost, Summary, Surroundings, Unchecked, Verdict,
-    contains_home, probe_path, recap,
+    Agent, Briefing, Circumstances, MissingCost, Summary, Unchecked, Verdict, contains_home, recap,
+    reported_fault,
 };
 use crate::config::host_name;
 use crate::domain::agent_options::Access;
@@ -30,6 +31,7 @@ use crate::domain::status::Status;
 use crate::execution::LaunchFailure;
 use crate::guardian::TaskDir;
 use crate::off_thread::off_thread;
+use crate::process::namespaces::{Fault, Refused};
 use crate::store::ops::{
     AgentReport, AgentRun, AttemptEnd, Conversation, Outcome, agent_result, conversation_of,
     find_conversation, find_task, list_limits, task_history,
@@ -151,7 +153,9 @@ async fn unchecked(
     let is_finished =
         work.begun_proofs > 0 || previous.reason_code == ReasonCode::SHUTDOWN.as_str();
     let is_latest = work.request == task.request() && work.attempt + 1 == task.lease_attempts;
-    (is_finished && is_latest).then_some(work)
+    // That agent could run no command, so its work is not finished.
+    let lacked_sandbox = previous.reason_code == ReasonCode::SANDBOX.as_str();
+    (is_finished && is_latest && !lacked_sandbox).then_some(work)
 }
 
 fn ends_attempt(entry: &HistoryEntry) -> bool {
@@ -226,6 +230,7 @@ impl Ended<'_> {
         let (subject, rest) = answer.filter(|_| is_committed).map(without_subject).unzip();
         let answer = rest.as_deref().or(answer);
         let sandbox_fault = self.after_sandbox(services).await;
+        Box::pin(self.blame_machine(services, sandbox_fault.as_ref(), outcome)).await;
         let run = AgentRun {
             task_id: attempt.task_id.clone(),
             attempt: attempt.attempt,
@@ -300,8 +305,29 @@ impl Ended<'_> {
         })
     }
 
+    /// Pauses the tasks from `todo` if the agent has ended its turn, and its sandbox has started none of its commands.
+    async fn blame_machine(
+        &self,
+        services: &Services,
+        fault: Option<&Fault>,
+        outcome: &mut Outcome,
+    ) {
+        let Ended { task, settings, summary, .. } = *self;
+        let (Some(agent), Some(fault), Outcome::Ended(_)) = (self.agent, fault, &*outcome) else {
+            return;
+        };
+        // If others have run, the error came from one command, such as a test that uses bubblewrap itself.
+        if summary.has_finished()
+            && summary.started_commands <= 0
+            && let Some(requeued) =
+                sandbox::pause_todo(services, &task.id, settings, agent, fault).await
+        {
+            *outcome = requeued;
+        }
+    }
+
     /// Cleans up after a sandbox that was killed, or returns why it could not start.
-    async fn after_sandbox(&self, services: &Services) -> Option<String> {
+    async fn after_sandbox(&self, services: &Services) -> Option<Fault> {
         let (agent, settings, summary) = (self.agent?, self.settings, self.summary);
         if !summary.has_finished() && settings.worktree.is_none() {
             let directory = directory(settings);
@@ -312,11 +338,12 @@ impl Ended<'_> {
             || !summary.has_finished()
             || settings.access() != Some(Access::Edit)
         {
-            return summary.sandbox_fault.clone();
+            return summary.sandbox_fault.clone().map(reported_fault);
         }
-        let path = probe_path(settings, settings.permitted && services.config.launch.run_permitted);
-        let here = Surroundings { path, ..Briefing::here(settings).surroundings };
-        off_thread(move || agent.sandbox_fault(&here)).await.ok()?
+        let here = sandbox::surroundings(services, settings);
+        let fault = off_thread(move || agent.sandbox_fault(&here)).await.ok()??;
+        // Only Claude Code nests, and it would have reported a command that failed so.
+        (fault.refused != Refused::Nesting).then_some(fault)
     }
 
     /// Returns the conversation as it is now, and the cost of this attempt alone.

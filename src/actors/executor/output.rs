@@ -158,6 +158,8 @@ pub(super) async fn look(
         true => Some(ended.report(services, &mut outcome, end.as_mut()).await),
         false => None,
     };
+    is_for_others |=
+        matches!(&outcome, Outcome::Requeued(reason) if reason.code == ReasonCode::SANDBOX);
     if let (Some(li), Outcome::Ended(ending)) = (&seen.li, &mut outcome) {
         li.explain(ending);
     }

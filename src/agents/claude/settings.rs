@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
+use super::managed;
 use crate::agents::event::items;
 use crate::agents::{Briefing, Surroundings, owned};
 use crate::domain::agent_options::Access;
@@ -12,7 +13,6 @@ use crate::domain::decode;
 use crate::domain::network::Network;
 use crate::process::disk;
 
-const MANAGED: &str = "/etc/claude-code/managed-settings.json";
 pub(crate) const PROJECT_FILES: [&str; 2] =
     [".claude/settings.json", ".claude/settings.local.json"];
 const WEB_TOOLS: [&str; 2] = ["WebFetch", "WebSearch"];
@@ -160,7 +160,7 @@ pub(crate) fn settings_files(here: &Surroundings) -> impl Iterator<Item = (PathB
     let own = here.claude_home.iter().map(|home| home.join("settings.json"));
     let of_project =
         here.submitted_in.ancestors().flat_map(|outer| PROJECT_FILES.map(|name| outer.join(name)));
-    own.chain(of_project).chain([MANAGED.into()]).filter_map(|file| {
+    own.chain(of_project).chain(managed::files()).filter_map(|file| {
         read(&file.to_string_lossy(), ".".as_ref()).ok().map(|found| (file, found))
     })
 }

@@ -1,16 +1,24 @@
 //! The kinds that run coding agents, and the checks of their tasks in every interface.
 
-use leasehold::agents::{Agent, MAX_PROMPT_ARGUMENT};
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use leasehold::agents::{AGENTS, Agent, MAX_PROMPT_ARGUMENT};
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::json::Value;
 use leasehold::domain::nearest::hint;
-use leasehold::internal::isolation_problem;
+use leasehold::internal::{broken_sandbox, isolation_problem};
 use leasehold::launch::{AttemptWords, placeholders};
+use leasehold::process::check_program;
 use leasehold::types::Network;
 use leasehold::{NewTask, preview};
 
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::config::{self, Kind};
+use crate::cli::output::failure;
+
+/// `todo` submits tasks and then starts a worker, and one warning about the sandbox is enough.
+static HAS_WARNED_OF_SANDBOX: AtomicBool = AtomicBool::new(false);
 
 /// Ends each error about an agent that is not known.
 pub(crate) const OTHER_AGENTS: &str = "any other coding agent runs as a command: `leasehold add --merge --check CMD -- PROGRAM PROMPT`";
@@ -93,6 +101,21 @@ pub(crate) fn client_warnings(task: &NewTask) -> Vec<String> {
     warnings(task).into_iter().chain(preview::warnings(settings)).chain(unused).collect()
 }
 
+/// Warns of each installed agent whose sandbox would fail every command of a worker started from this shell.
+pub(crate) fn warn_of_broken_sandboxes() {
+    if HAS_WARNED_OF_SANDBOX.load(Ordering::Relaxed) {
+        return;
+    }
+    let path = std::env::var_os("PATH");
+    for agent in AGENTS {
+        if check_program(agent.name.as_ref(), path.as_deref(), Path::new("/")).is_ok()
+            && let Some((what, remedy)) = broken_sandbox(agent)
+        {
+            failure::say(&format!("warning: {what}, so its commands fail; {remedy}"));
+        }
+    }
+}
+
 /// Warns if the task relies on a sandbox that this machine lacks.
 fn sandbox_warning(task: &NewTask) -> Option<String> {
     let settings = &task.settings;
@@ -100,6 +123,7 @@ fn sandbox_warning(task: &NewTask) -> Option<String> {
     let path = settings.env.get("PATH").or(settings.shell.get("PATH")).map(Into::into);
     let path = path.or_else(|| std::env::var_os("PATH"));
     let (what, advice) = find(&task.app.action_kind)?.1.sandbox_problem(path.as_deref())?;
+    HAS_WARNED_OF_SANDBOX.store(true, Ordering::Relaxed);
     let network = match settings.network() {
         Network::Off => "",
         _ => ", and --network limits no hosts and exposes the queue's API",

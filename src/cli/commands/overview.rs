@@ -419,7 +419,11 @@ fn padded(text: &str, width: usize) -> String {
 
 /// Nothing else shows such a pause while other hosts take the tasks, so it would be forgotten.
 async fn paused_hosts(queue: &Queue) -> Result<String, Error> {
-    let note = |Pause { scope, by, reason, .. }| {
+    let note = |pause: Pause| {
+        if let Some(words) = pause.of_todo_in_words() {
+            return Some(format!("\nWarning: {}\n", harmless(&words)));
+        }
+        let Pause { scope, by, reason, .. } = pause;
         let Scope::Host(name) = scope else { return None };
         let reason = reason.map_or(String::new(), |reason| format!(" ({reason})"));
         let line = format!(

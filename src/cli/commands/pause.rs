@@ -58,6 +58,7 @@ pub(crate) struct Pause {
 /// Resume the queue, a task, a batch, a kind, a target or a host
 ///
 /// What was paused separately stays paused when the whole queue resumes. A task of a paused batch can be resumed alone.
+/// --host also resumes the tasks from `todo` that wait there after a broken sandbox.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Resume {
     #[command(flatten)]
@@ -170,16 +171,35 @@ impl Resume {
             };
             let code = self.scope.apply(&queue, "resumed", Box::pin(change)).await?;
             for pause in queue.pauses().await? {
-                failure::say(&format!("still paused: {}", pause.scope));
+                let words = pause.of_todo_in_words();
+                failure::say(&words.unwrap_or_else(|| format!("still paused: {}", pause.scope)));
             }
             return Ok(code);
         }
-        let mut answer = match queue.resume(&scope).await? {
-            Some(pause) => format!("resumed: {}", told(&pause)),
-            None => format!("not paused: {scope}"),
+        let mut scopes = vec![scope.clone()];
+        if let Scope::Host(name) = &scope {
+            let is_there =
+                |it: &Scope| matches!(it, Scope::Todo(host) if name.matches(host.as_str()));
+            scopes.extend(queue.pauses().await?.into_iter().map(|it| it.scope).filter(is_there));
+        }
+        let mut lifted = Vec::new();
+        for scope in &scopes {
+            lifted.extend(queue.resume(scope).await?.map(|pause| match pause.scope {
+                // Its reason is the advice that the user has just followed.
+                Scope::Todo(_) => pause.scope.to_string(),
+                _ => told(&pause),
+            }));
+        }
+        let mut answer = if lifted.is_empty() {
+            format!("not paused: {scope}")
+        } else {
+            format!("resumed: {}", lifted.join("; "))
         };
-        let mut left: Vec<String> =
-            queue.pauses().await?.iter().map(|pause| pause.scope.to_string()).collect();
+        let name_of = |pause: Stored| match &pause.scope {
+            Scope::Todo(host) => format!("{} (run `leasehold resume --host {host}`)", pause.scope),
+            scope => scope.to_string(),
+        };
+        let mut left: Vec<String> = queue.pauses().await?.into_iter().map(name_of).collect();
         let of_tasks = queue.task_pauses().await?;
         left.extend(of_tasks.iter().take(MAX_NAMED).map(TaskPause::to_string));
         left.extend(

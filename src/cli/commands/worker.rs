@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use leasehold::domain::pause::Pause;
 use leasehold::runtime::{ExitReason, keeps_leases};
 use leasehold::store::StoreUrl;
 use leasehold::{Error, Handle, Runtime, RuntimeConfig, RuntimeOptions};
@@ -266,6 +267,13 @@ async fn work(options: &WorkerOptions, handle: &Handle) -> Result<(), Error> {
         if tokio::time::timeout(LOOK_EVERY, &mut own_end).await.is_ok() {
             own_end = Box::pin(last_own_end(handle));
         }
+    }
+    // Nobody has asked for such a pause, so the tasks that it leaves behind would be a surprise.
+    match handle.queue().pauses().await {
+        Ok(pauses) => {
+            pauses.iter().filter_map(Pause::of_todo_in_words).for_each(|words| warn!("{words}"));
+        }
+        Err(error) => warn!(%error, "cannot read the pauses"),
     }
     flush_notifications(handle).await;
     Ok(())

@@ -31,6 +31,8 @@ pub enum Scope {
     Target(String),
     /// The workers of one host. Other hosts may still run any task.
     Host(HostName),
+    /// The tasks from `todo` that need an agent's sandbox, on one host. A worker stores this pause when that sandbox is broken.
+    Todo(HostName),
 }
 
 /// Why a pause is refused. Nothing was written.
@@ -77,6 +79,7 @@ impl Scope {
             "kind" => Some(Scope::Kind(value.into())),
             "target" => Some(Scope::Target(value.into())),
             "host" => value.parse().ok().map(Scope::Host),
+            "todo" => value.parse().ok().map(Scope::Todo),
             _ => None,
         }
     }
@@ -88,6 +91,7 @@ impl Scope {
             Scope::Kind(_) => "kind",
             Scope::Target(_) => "target",
             Scope::Host(_) => "host",
+            Scope::Todo(_) => "todo",
         }
     }
 
@@ -96,7 +100,7 @@ impl Scope {
         match self {
             Scope::Queue => "",
             Scope::Kind(value) | Scope::Target(value) => value,
-            Scope::Host(name) => name.as_str(),
+            Scope::Host(name) | Scope::Todo(name) => name.as_str(),
         }
     }
 
@@ -106,13 +110,18 @@ impl Scope {
             Scope::Queue => true,
             Scope::Kind(paused) => paused == kind,
             Scope::Target(paused) => paused == target,
-            Scope::Host(_) => false,
+            Scope::Host(_) | Scope::Todo(_) => false,
         }
     }
 
     /// Whether this is the host of a worker with these capabilities.
     pub(crate) fn stops(&self, capabilities: &HashSet<String>) -> bool {
         matches!(self, Scope::Host(name) if capabilities.contains(&name.token()))
+    }
+
+    /// Whether these are the tasks from `todo` on the host of a worker with these capabilities.
+    pub(crate) fn stops_todo(&self, capabilities: &HashSet<String>) -> bool {
+        matches!(self, Scope::Todo(name) if capabilities.contains(&name.token()))
     }
 }
 
@@ -135,6 +144,7 @@ impl fmt::Display for Scope {
             Scope::Kind(kind) => write!(f, "the kind {kind:?}"),
             Scope::Target(target) => write!(f, "the target {target:?}"),
             Scope::Host(name) => write!(f, "the host {name}"),
+            Scope::Todo(name) => write!(f, "the tasks from todo on {name}"),
         }
     }
 }
@@ -169,6 +179,16 @@ impl Pause {
             }
         }
         Ok(Pause { scope, since, by, reason })
+    }
+
+    /// For a pause of [`Scope::Todo`]: what waits, why, and the command that resumes it.
+    pub fn of_todo_in_words(&self) -> Option<String> {
+        let Scope::Todo(host) = &self.scope else { return None };
+        let reason = self.reason.as_ref().map_or(String::new(), |reason| format!(": {reason}"));
+        Some(format!(
+            "{} are paused{reason}. To try again, run `leasehold resume --host {host}`",
+            self.scope
+        ))
     }
 }
 
@@ -237,6 +257,11 @@ impl Pauses {
         self.0.iter().map(own).collect()
     }
 
+    /// Whether a worker with these capabilities must leave the tasks from `todo` queued.
+    pub(crate) fn hold_todo(&self, capabilities: &HashSet<String>) -> bool {
+        self.0.iter().any(|scope| scope.stops_todo(capabilities))
+    }
+
     /// Whether tasks of this kind and target are paused.
     pub fn hold(&self, kind: &str, target: &str) -> bool {
         self.0.iter().any(|scope| scope.has(kind, target))
@@ -279,7 +304,8 @@ mod tests {
     #[test]
     fn stored_scopes_read_back_the_same() {
         let host = Scope::Host("vm".parse().unwrap());
-        for scope in [Scope::Queue, kind("flow"), Scope::target("host").unwrap(), host] {
+        let todo = Scope::Todo("vm".parse().unwrap());
+        for scope in [Scope::Queue, kind("flow"), Scope::target("host").unwrap(), host, todo] {
             assert_eq!(Scope::parse(scope.word(), scope.value()), Some(scope));
         }
         assert_eq!(Scope::parse("rack", "vm"), None);

@@ -130,6 +130,8 @@ reason_codes! {
     MODEL_LIMIT = "run.queued.model_limit",
     /// A coding agent could not resume its session, and starts over.
     SESSION_LOST = "run.queued.session_lost",
+    /// The sandbox of its agent could not start, so no command has run. The task is not the cause.
+    SANDBOX = "run.queued.sandbox",
     /// A coding agent has failed, and another attempt would not help.
     NOT_RETRYABLE = "run.failed.provider_nonretryable",
     /// A coding agent has ended with a question.

@@ -350,6 +350,11 @@ impl TaskSettings {
         self.agent.as_ref()?.access
     }
 
+    /// Whether its agent runs commands in its own sandbox.
+    pub(crate) fn uses_sandbox(&self) -> bool {
+        self.access().is_some_and(|access| access != Access::Full)
+    }
+
     /// What the agent's commands may connect to.
     pub fn network(&self) -> Network {
         self.options().network.unwrap_or_default()

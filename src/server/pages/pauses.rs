@@ -62,6 +62,7 @@ pub(super) fn list(pauses: &[Pause], reader: &Reader) -> Markup {
                         }
                         small {
                             @if let Paused::Host(_) = pause.scope { "Running tasks continue, and no others start there." }
+                            @else if let Paused::Todo(_) = pause.scope { "Other tasks run as usual." }
                             @else { "Running tasks continue, and waiting tasks do not start." }
                         }
                     }

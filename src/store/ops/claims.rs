@@ -11,6 +11,7 @@ use super::batches::due_batches;
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, swap};
 use super::limits::{self, Room, empty_halted};
 use super::pauses::{is_paused, paused_scopes};
+use super::sandboxes::sandboxed_items;
 use super::tasks::{StoredTask, find_settings, is_stored};
 use super::waking::{has_expired, skip};
 use super::{Operation, Page, Position, quotas};
@@ -709,7 +710,9 @@ impl Outstanding {
                 // Busy keys are ignored, because they become free.
                 let is_claimable = class.is_claimable(&self.offer, &HashSet::new(), pauses);
                 // Truncated names can collide, and workflows of one class can need different programs.
-                let are_all_claimable = !class.is_cut() && class.kind() != WORKFLOW;
+                let are_all_claimable = !class.is_cut()
+                    && class.kind() != WORKFLOW
+                    && !pauses.hold_todo(&self.offer.capabilities);
                 if is_claimable && (are_all_claimable || self.any_in(conn, &class, pauses)?) {
                     return Ok(true);
                 }
@@ -721,7 +724,12 @@ impl Outstanding {
     fn any_in(&self, conn: &mut AnyConn, class: &ReadyClass, pauses: &Pauses) -> QueryResult<bool> {
         let mut after = None;
         loop {
-            let page = ready_tasks(class.clone(), after).run(conn)?;
+            let mut page = ready_tasks(class.clone(), after).run(conn)?;
+            if pauses.hold_todo(&self.offer.capabilities) {
+                let ids = page.rows.iter().map(|task| task.id.clone()).collect();
+                let paused = sandboxed_items(ids).run(conn)?;
+                page.rows.retain(|task| !paused.contains(&task.id));
+            }
             for task in page.rows.iter().filter(|task| may_claim(task, &self.offer, pauses)) {
                 if task.action_kind != WORKFLOW || self.can_start(conn, task)? {
                     return Ok(true);

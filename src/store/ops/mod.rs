@@ -52,6 +52,7 @@ mod results;
 mod retries;
 mod reviews;
 mod running_edits;
+mod sandboxes;
 mod schedules;
 mod selection;
 mod snapshots;
@@ -184,6 +185,9 @@ pub(crate) use retries::{
 };
 pub(crate) use reviews::{SetNote, notes};
 pub(crate) use running_edits::{ExtendTimeouts, SetMaxParallel};
+pub(crate) use sandboxes::{
+    FailedProbe, PauseTodo, ResumeTodo, failed_probe, has_waiting_items, sandboxed_items,
+};
 pub(crate) use schedules::EditSchedule;
 pub use schedules::{
     AddSchedule, ChangeSchedule, Fire, Fired, ScheduleChange, due_schedules, list_schedules,

@@ -5,7 +5,8 @@
 //! the pause was stored. [`writes_under_way`] lists the transactions of such claims.
 //!
 //! The table's CHECK allows no new scope. A paused host is therefore stored as a target whose value is the capability of that
-//! host. No task has such a target, so earlier releases are not affected.
+//! host. No task has such a target, so earlier releases are not affected. The same goes for the tasks from `todo` on one host,
+//! which a worker leaves out when it reads the queue.
 
 use super::Operation;
 use crate::domain::erased::Sort;
@@ -35,6 +36,9 @@ pub(super) const HOST_PAUSED: [&str; 2] = [
       FROM workers WHERE worker_id = "#,
     "))",
 ];
+
+/// With the name of a host, this is the stored target of [`Scope::Todo`].
+const TODO_PREFIX: &str = "leasehold:todo-on:";
 
 /// Stores a pause.
 #[derive(Debug, Clone, PartialEq)]
@@ -156,6 +160,7 @@ type PauseRow = (String, String, f64, String, String, Option<String>);
 fn key(scope: &Scope) -> (&'static str, String) {
     match scope {
         Scope::Host(name) => ("target", name.token()),
+        Scope::Todo(name) => ("target", format!("{TODO_PREFIX}{name}")),
         _ => (scope.word(), scope.value().to_owned()),
     }
 }
@@ -167,8 +172,11 @@ fn find(conn: &mut AnyConn, scope: &Scope) -> QueryResult<Option<Pause>> {
 
 /// Returns nothing for an unknown scope. A CHECK of the table refuses such rows.
 fn parse((word, value, since, source, id, reason): PauseRow) -> Option<Pause> {
-    let host = HostName::of_token(&value).filter(|_| word == "target");
-    let scope = host.map(Scope::Host).or_else(|| Scope::parse(&word, &value))?;
+    let scope = match (word.as_str(), HostName::of_token(&value), value.strip_prefix(TODO_PREFIX)) {
+        ("target", Some(host), _) => Scope::Host(host),
+        ("target", _, Some(host)) => Scope::parse("todo", host)?,
+        _ => Scope::parse(&word, &value)?,
+    };
     let kind = PrincipalType::parse(&source).unwrap_or(PrincipalType::Operator);
     Some(Pause { scope, since, by: Principal { kind, id }, reason })
 }

@@ -8,6 +8,7 @@ use leasehold::client::{EngineFacts, HeldBack, WorkerInfo};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::kill_deadline::LeaseTimes;
 use leasehold::domain::lease::is_live;
+use leasehold::domain::pause::{Pause, Scope};
 use leasehold::domain::words::plural;
 use leasehold::relocation::lost_environments;
 use leasehold::store::{StoreError, StoreUrl};
@@ -58,6 +59,8 @@ pub(super) async fn check_store(
     findings.push(finding("workers", live_workers(&queue).await));
     findings.extend(gpus(&queue).await.unwrap_or_default());
     findings.extend(hosts(&queue).await.unwrap_or_default());
+    findings
+        .extend(paused_todo(&queue).await.unwrap_or_else(|it| vec![finding("sandbox", Err(it))]));
     findings.extend(super::paths::paths(&queue).await);
     if let Some(lost) = lost_environments(url).ok().filter(|lost| !lost.is_empty()) {
         let what = format!("the saved environment of {lost} is missing");
@@ -206,6 +209,18 @@ async fn hosts(queue: &Queue) -> Result<Vec<Finding>, Trouble> {
     }
     let advice = "then run `leasehold restart` there";
     Ok(problems.into_iter().map(|what| finding("hosts", Err(warning(what, advice)))).collect())
+}
+
+/// One warning for each host whose tasks from `todo` are paused. The probe of this command may miss that fault.
+async fn paused_todo(queue: &Queue) -> Result<Vec<Finding>, Trouble> {
+    let of_pause = |Pause { scope, reason, .. }| {
+        let Scope::Todo(host) = &scope else { return None };
+        let what =
+            format!("{scope} are paused: {}", reason.as_deref().unwrap_or("no reason given"));
+        let advice = format!("to try again, run `leasehold resume --host {host}`");
+        Some(finding("sandbox", Err(warning(what, advice))))
+    };
+    Ok(queue.pauses().await?.into_iter().filter_map(of_pause).collect())
 }
 
 async fn live_workers(queue: &Queue) -> Result<String, Trouble> {

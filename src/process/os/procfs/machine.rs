@@ -9,8 +9,6 @@ use std::path::PathBuf;
 pub(crate) const MEMORY_EVENTS: &str = "/proc/vmstat";
 /// Where the kernel lists the processes.
 pub(crate) const PROCESSES: &str = "/proc";
-/// bubblewrap's option that gives a sandbox its own list of processes.
-pub(crate) const MOUNT_IN_SANDBOX: &[&str] = &["--proc", PROCESSES];
 /// Where the kernel describes the hardware.
 pub(crate) const HARDWARE: &str = "/sys";
 
