@@ -48,7 +48,7 @@ pub(super) async fn pause_todo(
     fault: &Fault,
 ) -> Option<Outcome> {
     let is_item = services.read(|| sandboxed_items(vec![task_id.into()])).await.contains(task_id);
-    // Who does not use `todo` gets no pause to wonder about.
+    // Without a list to protect, a pause would only confuse.
     if !is_item && !services.read(has_waiting_items).await {
         return None;
     }

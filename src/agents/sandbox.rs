@@ -67,7 +67,10 @@ impl Sandbox {
 }
 
 fn probe_for_claude(here: &Surroundings, path: &OsStr) -> Result<(), Problem> {
-    let bwrap = bwrap_path().or_else(|| find_protected("bwrap", path));
+    let bwrap = match bwrap_path() {
+        Some(file) => file.is_file().then_some(file),
+        None => find_protected("bwrap", path),
+    };
     let bwrap = match (bwrap, installed("socat", path)) {
         (Some(bwrap), Some(_)) => bwrap,
         (Some(_), None) => return Err(Problem::Missing(vec!["socat"])),

@@ -95,6 +95,10 @@ def without_nesting() -> list[str]:
     return wrapper
 
 
+# In a user namespace, root's directories seem to be a stranger's, so the store counts as shared.
+ALLOW = "--allow-command=claude"
+
+
 class BrokenSandboxTest(RepositoryTest):
     def setUp(self) -> None:
         super().setUp()
@@ -111,21 +115,20 @@ class BrokenSandboxTest(RepositoryTest):
         warning = "the sandbox of Claude Code is unavailable"
         self.assertNotIn(warning, run("doctor"))
         self.assertIn(warning, self.broken("doctor"))
-        self.assertIn(warning, self.broken("start"))
-        run("stop")
+        self.assertIn(warning, self.broken("start", ALLOW))
 
         Path("TODO.md").write_text("".join(f"- script: shell touch {name}\n" for name in "abc"))
         self.assertEqual(self.broken("todo", "--agent=claude", "--max-parallel=1").count(warning), 1)
         until(lambda: show("todo.1")["status_reason_code"] == "run.queued.sandbox")
-        self.assertIn("apply-seccomp", run("why", "todo.2", code=1))
+        self.assertIn("apply-seccomp", run("why", "todo.2"))
         run("stop")
 
         paid = len(requests())
-        self.assertIn("leasehold resume --host", self.broken("worker", "--until-empty"))
+        self.assertIn("leasehold resume --host", self.broken("worker", "--until-empty", ALLOW))
         self.assertEqual(len(requests()), paid)
         self.assertEqual([show(f"todo.{number}")["lease_attempts"] for number in (1, 2, 3)], [1, 0, 0])
 
-        run("worker", "--until-empty", "--log", "error")
+        run("worker", "--until-empty", ALLOW)
         self.assertEqual(run("pause", "--list", "--json"), "[]")
         self.assertIn("the sandbox could not start, so run them again", json.dumps(requests()[paid]))
         self.assertEqual([show(f"todo.{number}")["status"] for number in (1, 2, 3)], ["completed"] * 3)
@@ -133,6 +136,7 @@ class BrokenSandboxTest(RepositoryTest):
 
     def test_the_setting_that_the_remedy_names_repairs_it_under_a_running_worker(self) -> None:
         Path("TODO.md").write_text("- script: shell touch a\n- script: shell touch b\n")
+        self.broken("start", ALLOW)
         self.broken("todo", "--agent=claude", "--max-parallel=1")
         until(lambda: show("todo.1")["status_reason_code"] == "run.queued.sandbox")
 

@@ -1,8 +1,9 @@
 //! What an agent's result says: questions, warnings, and checks that do not start.
 
-use crate::worktrees::support::{COMMIT, assert_has, in_repo, in_repo_on_engines};
 use leasehold::internal::isolation_problem;
 use leasehold::types::Isolation;
+
+use crate::worktrees::support::{COMMIT, assert_has, in_repo, in_repo_on_engines};
 
 #[test]
 fn a_question_fails_once_halts_nothing_and_its_reply_brings_back_the_dependents() {
@@ -162,7 +163,7 @@ fn a_sandbox_that_cannot_start_on_the_worker_needs_attention() {
         if isolation_problem(Isolation::Full).is_none() && repo.sh("id -u") != "0" {
             assert_eq!(repo.agent("first", &[], script), "");
         }
-        repo.sh("ln -s $(dirname $(command -v git)) ~/system; echo 'PATH=~/bin:${PATH%%:*}:~/system' >~/profile");
+        repo.sh("ln -s /usr/bin ~/system; echo 'PATH=~/bin:${PATH%%:*}:~/system' >~/profile");
         assert_has(repo.agent("t", &[], script), "could not start, so commands failed (no proc)");
     });
 }
