@@ -235,7 +235,7 @@ mod tests {
     #[test]
     fn codes_are_complete_and_unique() {
         let all: BTreeSet<_> = USED.iter().chain(OTHERS).collect();
-        assert_eq!((USED.len(), OTHERS.len(), all.len()), (36, 62, 98));
+        assert_eq!((USED.len(), OTHERS.len(), all.len()), (37, 62, 99));
     }
 
     #[test]
