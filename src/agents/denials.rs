@@ -67,7 +67,9 @@ impl DeniedCalls {
                 "a permission rule or hook forbids it, so do that step yourself or change the rule"
             }
             Some(Access::Read) => "to allow it, reply with `--access edit`",
-            Some(Access::Edit) => "do that step yourself, or reply with `--access full`",
+            Some(Access::Edit) => {
+                "do that step yourself, or reply with `--access full`, which removes the sandbox for later replies too"
+            }
             Some(Access::Full) | None => "allow it in the agent's own settings",
         }
     }

@@ -8,7 +8,7 @@ use super::Agent;
 use super::account::AccountState;
 use super::denials::DeniedCalls;
 use super::event::{Cause, Event, Failure};
-use super::instruction::names_outcome;
+use super::instruction::{declared, names_outcome};
 use super::lines::{Lines, candidates, events, is_usage_error};
 use super::reset::{JUST_OVER, UsageLimit, end_of_limit, is_limit_of_model};
 use super::turn::Turn;
@@ -63,6 +63,10 @@ pub struct Summary {
     is_message_open: bool,
     /// The latest message that names an outcome. A hook can make the agent speak again after it.
     outcome_message: Option<String>,
+    /// Whether a tool was called after that message.
+    has_acted_since_outcome: bool,
+    /// A question or obstacle after which the agent called itself done, without doing anything in between.
+    pub(super) retracted: Option<String>,
     answer: Option<String>,
     pub(super) is_stopped_by_hook: bool,
     denied: Vec<String>,
@@ -188,6 +192,7 @@ impl Summary {
             Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened_to_bytes(&why, 200)),
             Event::Tool { name, .. } => {
                 self.has_run_command |= name == "Bash";
+                self.has_acted_since_outcome = true;
                 self.has_delivered |= self.is_delivering;
                 self.is_delivering = DELIVERING_TOOLS.contains(&name.as_str());
             }
@@ -238,8 +243,18 @@ impl Summary {
     }
 
     fn note_outcome(&mut self) {
-        if names_outcome(&self.message) {
-            self.outcome_message = Some(self.message.clone());
+        if !names_outcome(&self.message) {
+            return;
+        }
+        let earlier = self.outcome_message.replace(self.message.clone());
+        let has_acted = std::mem::take(&mut self.has_acted_since_outcome);
+        match (earlier.as_deref().and_then(declared), declared(&self.message)) {
+            (Some((AgentOutcome::Done, _)), Some((AgentOutcome::Done, _))) => {}
+            (Some((_, obstacle)), Some((AgentOutcome::Done, _))) if !has_acted => {
+                let last_paragraph = obstacle.rsplit("\n\n").next().unwrap_or_default();
+                self.retracted = Some(shortened_to_bytes(&last_paragraph.replace('\n', " "), 300));
+            }
+            _ => self.retracted = None,
         }
     }
 
@@ -257,6 +272,7 @@ impl Summary {
             denied: self.denied,
             denied_calls: self.denied_calls,
             is_stopped_by_hook: self.is_stopped_by_hook,
+            retracted: self.retracted,
             sandbox_fault: self.sandbox_fault,
             has_run_command: self.has_run_command,
             started_commands: self.started_commands,
@@ -274,6 +290,7 @@ impl Summary {
             has_run_command: turn.has_run_command,
             started_commands: turn.started_commands,
             is_stopped_by_hook: turn.is_stopped_by_hook,
+            retracted: turn.retracted,
             has_ended: true,
             tail: self.tail,
             ..Summary::new(self.agent)
@@ -292,7 +309,7 @@ impl Summary {
 
     /// The outcome that the answer names, and the rest of the answer.
     pub(crate) fn declared(&self) -> Option<(AgentOutcome, String)> {
-        super::instruction::declared(self.answer().filter(|_| self.has_finished())?)
+        declared(self.answer().filter(|_| self.has_finished())?)
     }
 
     /// The tools that the agent was not permitted to use.

@@ -16,6 +16,7 @@ pub(crate) struct Turn {
     pub(super) has_run_command: bool,
     #[serde(default)]
     pub(super) is_stopped_by_hook: bool,
+    pub(super) retracted: Option<String>,
     #[serde(default)]
     pub(super) started_commands: i32,
 }

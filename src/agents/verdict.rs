@@ -196,6 +196,11 @@ impl Circumstances<'_> {
         let stopped = summary
             .is_stopped_by_hook
             .then(|| "a hook stopped the agent before it finished".into());
+        // Only an agent with an access level was asked to name its outcome.
+        let retracted = self.settings.access().and(summary.retracted.as_ref());
+        let retracted = retracted.map(|words| {
+            format!("it called itself done without further work, after saying: {words}")
+        });
         let silent = (self.agent.is_some() && summary.is_cut_short())
             .then(|| "the agent reported no result".into());
         let unknown = self.settings.access().and(summary.answer()).and_then(unknown_outcome);
@@ -205,6 +210,8 @@ impl Circumstances<'_> {
             self.settings.worktree.is_some() && self.settings.access() >= Some(Access::Edit);
         let empty = (self.agent.is_some() && !is_inspected && summary.has_empty_answer())
             .then(|| EMPTY_ANSWER.into());
-        [unknown, sandbox, denied, stopped, silent, empty, self.leftovers].into_iter().flatten()
+        [unknown, retracted, sandbox, denied, stopped, silent, empty, self.leftovers]
+            .into_iter()
+            .flatten()
     }
 }

@@ -20,7 +20,7 @@ use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::resources::free_resources;
 use crate::domain::why::{
     Finding, Key, NOT_BEFORE, SLOTS, SeenLimit, SeenWorker, Surroundings, View, broken_sandboxes,
-    explain_with_quotas, full_workers, paused, unprepared_hosts,
+    explain_with_quotas, full_workers, move_advice, paused, unprepared_hosts,
 };
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
@@ -167,10 +167,8 @@ impl Queue {
             if task.grounds().refused_probes.is_some()
                 && let Some(start) = found.iter_mut().find(|it| it.check == NOT_BEFORE && it.blocks)
             {
-                start.what += &format!(
-                    ", unless a probe finds the quota open earlier; to start it now, run `leasehold edit {}` with another --model or --account",
-                    short_id(&task.id)
-                );
+                start.what += ", unless a probe finds the quota open earlier";
+                start.what.extend(move_advice(&view, &task.id));
             }
             let first = [pauses.remove(&task.id), lost, stacks.remove(&task.id)];
             if items.contains(&task.id) {

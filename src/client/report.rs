@@ -14,6 +14,8 @@ use super::{BatchOverview, BatchState, Overview, Queue, TaskSummary};
 use crate::config::host_name;
 use crate::domain::erased::Sort;
 use crate::domain::harmless::cut;
+use crate::domain::limit::{Limit, used};
+use crate::domain::model_limit::is_model_limit;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
@@ -29,7 +31,7 @@ use crate::report::{
 use crate::store::Run;
 use crate::store::ops::{
     Ended, Group, changed_members, count_tasks, ended_since, newest_tasks, spent_since,
-    stored_results, task_facts, tasks_with_ids,
+    stored_results, task_facts, tasks_with_ids, waiting_needs,
 };
 
 /// The most tasks that are listed as done, and as needing attention.
@@ -155,17 +157,33 @@ impl Queue {
             bytes: tree.kept_bytes,
             reason: tree.kept_reason.as_deref().map(masked),
         }));
-        let limits = self.limits().await?.into_iter().filter(|(limit, _)| limit.is_closed(now));
-        report.closed_limits.extend(limits.map(|(limit, _)| ClosedLimit {
-            opens_at: limit.closed_until.filter(|_| !limit.is_closed_for_good()),
-            reason: limit.reason.as_deref().map(masked),
-            name: limit.name,
+        report.closed_limits.extend(self.closed_limits(now).await?.into_iter().map(|limit| {
+            ClosedLimit {
+                opens_at: limit.closed_until.filter(|_| !limit.is_closed_for_good()),
+                reason: limit.reason.as_deref().map(masked),
+                name: limit.name,
+            }
         }));
         report.set_aside_gpus = self.gpus_set_aside(since).await?;
         report.quotas = self.quotas().await?;
         report.missed_runs = self.missed_runs(since).await?;
         report.set_costs(&self.read(spent_since(since, submitter.cloned())).await?);
         Ok(report.with_headline())
+    }
+
+    /// Leaves out the limit of a model that no task is waiting for. The user has moved on to another model then.
+    async fn closed_limits(&self, now: f64) -> Result<Vec<Limit>, Error> {
+        const MAX_WAITING: u32 = 10_000;
+        let limits = self.limits().await?.into_iter().map(|(limit, _)| limit);
+        let mut limits: Vec<Limit> = limits.filter(|limit| limit.is_closed(now)).collect();
+        if limits.iter().any(|limit| is_model_limit(&limit.name)) {
+            let mut waiting = self.read(waiting_needs(Status::Queued, MAX_WAITING)).await?;
+            waiting.extend(self.read(waiting_needs(Status::RetryWait, MAX_WAITING)).await?);
+            let needs = waiting.iter().filter_map(|(needs, _)| needs.as_ref());
+            let awaited: HashSet<&str> = needs.flat_map(|needs| used(&needs.0)).collect();
+            limits.retain(|limit| !is_model_limit(&limit.name) || awaited.contains(&*limit.name));
+        }
+        Ok(limits)
     }
 
     /// Returns the default start of a report in Unix seconds: noon of the previous weekday, in this machine's time zone. If no

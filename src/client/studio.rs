@@ -84,7 +84,9 @@ pub async fn probe_accounts_of_runs(queue: &Queue, invocations: &[&str]) -> Resu
         let names = task.required_capabilities.iter().flat_map(|needs| used(&needs.0));
         limits.extend(names.filter(|name| closed.contains_key(*name)).map(str::to_owned));
     }
-    Ok(queue.write(ProbeNow { limits, at: queue.shared.clock.now() }).await?)
+    Ok(queue
+        .write(ProbeNow { limits, includes_quotas: false, at: queue.shared.clock.now() })
+        .await?)
 }
 
 async fn task_of_run(queue: &Queue, invocation: &str) -> Result<Option<Run>, Error> {

@@ -11,7 +11,7 @@ mod turns;
 mod view;
 
 pub(crate) use hosts::missing_host;
-pub(crate) use limits::{BILLING, explain_with_quotas};
+pub(crate) use limits::{BILLING, explain_with_quotas, move_advice};
 pub use obstacles::UNPREPARED;
 pub(crate) use obstacles::unprepared_hosts;
 pub(crate) use sandbox::{SANDBOX, broken_sandboxes};

@@ -45,6 +45,10 @@ impl Report {
                     format!("an unknown cost {}", payer.in_words())
                 }
                 Some(payer) => format!("{amount} {}", payer.in_words()),
+                // Such as an attempt that found its session gone.
+                None if cost.input_tokens == 0 && cost.usd == Some(0.0) && !cost.is_partial => {
+                    return None;
+                }
                 None => format!("{amount} (payer unknown)"),
             })
         };

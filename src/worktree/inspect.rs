@@ -128,7 +128,7 @@ impl Tree {
         let nested = self.nested_work(git)?;
         let is_unchanged = is_unchanged && nested.is_none();
         warnings.extend(nested.map(|names| {
-            format!("its work in the nested repository {names} is not on the branch, and stays in its worktree")
+            format!("its work in the nested repository {names} is not on the branch; to keep it, copy it from the kept worktree")
         }));
         self.record.is_unchanged_reply = is_unchanged && is_reply;
         if self.record.is_unchanged_reply {

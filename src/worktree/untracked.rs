@@ -161,9 +161,11 @@ impl Tree {
 
         let submodules = new.iter().filter(|entry| entry.is_submodule).map(|entry| &entry.root);
         for root in BTreeSet::from_iter(submodules) {
-            // Its other files may be what a build has left.
-            let tracked = self.tracked_in(&self.path.join(root));
-            if new.iter().any(|entry| tracked.contains(&entry.path)) {
+            // Its ignored files may be what a build has left.
+            let sources = self.sources_in(&self.path.join(root))?;
+            let is_work =
+                |entry: &Entry| sources.as_ref().is_none_or(|it| it.contains(&entry.path));
+            if new.iter().any(|entry| entry.root == *root && is_work(entry)) {
                 nested.insert(root.as_path());
             }
         }
@@ -274,6 +276,17 @@ impl Tree {
             self.nested_git(&submodule.join(".git")).run(["ls-files", "-z"]).unwrap_or_default();
         let paths = fields(&listed).flat_map(|file| Path::new(file).ancestors());
         paths.map(|path| submodule.join(path)).chain([submodule.into()]).collect()
+    }
+
+    /// The files of a submodule that it does not ignore. Absent if it is not checked out, so that any file in it is the task's.
+    fn sources_in(&self, submodule: &Path) -> Result<Option<HashSet<PathBuf>>> {
+        let git_dir = submodule.join(".git");
+        if !git_dir.exists() {
+            return Ok(None);
+        }
+        let git = self.nested_git(&git_dir).variable("GIT_WORK_TREE", submodule);
+        let listed = git.run(["ls-files", "-z", "--cached", "--others", "--exclude-standard"])?;
+        Ok(Some(fields(&listed).map(|file| submodule.join(file)).collect()))
     }
 
     fn nested_git(&self, git_dir: &Path) -> Git {

@@ -284,14 +284,22 @@ fn no_probe_runs_while_the_user_keeps_a_limit_closed() {
 #[test]
 fn another_account_takes_a_parked_task_with_the_login_of_this_shell() {
     on_sqlite(|bench| {
-        plan(bench, &[&refused("seven_day")]);
+        plan(bench, &[&*refused("seven_day"); 2]);
         let id = agent(bench, "claude", &[]);
         work_once(bench);
+        run(bench, &["limit", "set", "claude", "2", "--spend", "9"]);
         let mut edit = program(bench, &["edit", &id, "--account", "work"]);
+        assert_has(exits(0, &mut edit).1, "this shell selects the same login");
+        let limits: Value =
+            serde_json::from_str(&run(bench, &["limit", "list", "--json"])).unwrap();
+        assert_eq!(json!([limits[1]["slots"], limits[1]["quota"]["spend_usd"]]), json!([2, 9.0]));
+        work_once(bench);
+        assert_eq!(probes(bench).len(), 2, "the same login has closed the new limit too");
+
         exits(0, edit.env("CLAUDE_CONFIG_DIR", "/work-login"));
         work(bench, &[]);
         assert_eq!(bench.run(&id).status, "completed");
-        let environment = fs::read_to_string(bench.file("env.2")).unwrap();
+        let environment = fs::read_to_string(bench.file("env.3")).unwrap();
         assert_has(environment, "CLAUDE_CONFIG_DIR=/work-login");
         assert!(limit(bench)["closed_until"].is_f64(), "the first account stays closed");
 

@@ -39,6 +39,15 @@ class HookTest(RepositoryTest):
         self.assertRegex(git("log", "-1", "--format=%B", "leasehold/done"), r"^Add a\n\nIt greets\.")
         self.assertTrue(is_merged("a.txt"))
 
+    def test_a_question_is_shown_if_the_agent_calls_itself_done_after_a_hook(self):
+        script = self.root / "hook.sh"
+        again = r"printf %s 'script: say Noted.\nOUTCOME: done' >&2; exit 2"
+        script.write_text(f"grep -q 'stop_hook_active.:true' || {{ {again}; }}")
+        hook("Stop", f"sh {script}")
+        task = work("asked", r"script: write half.txt ;; say Which format?\nOUTCOME: question")
+        self.assertEqual((task["agent_outcome"], task["needs_attention"]), ("done", True))
+        self.assertIn("Which format?", task["status_reason_summary"])
+
     def test_a_blocked_prompt_fails_once_with_the_reason_of_its_hook(self):
         hook("UserPromptSubmit", "printf 'no %s' secrets >&2; exit 2")
         task = work("blocked", "script: write a.txt", "--access", "read")

@@ -66,6 +66,8 @@ class QuotaTest(RepositoryTest):
         run("wait", "refused")
         run("edit", "held", "--account", "work", env=subscription("of-work"))
         until(lambda: requests()[-1]["key"] == "Bearer of-work")
+        closed = [limit["name"] for limit in json.loads(run("report", "--json"))["closed_limits"]]
+        self.assertNotIn("model:opus@claude", closed, "no task waits for it any more")
 
     def test_a_reserve_sees_the_week_of_the_top_model(self):
         usage = MOCK / "usage.json"

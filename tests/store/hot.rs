@@ -286,6 +286,7 @@ pub const ALL: [Hot; 34] = [
             "leasehold_watched",
             QUEUE,
             NOTIFICATIONS_DUE,
+            "leasehold_closed_limits",
         ],
         run: |on, tag| {
             on.read(&ops::conditions(id(tag, 1)));

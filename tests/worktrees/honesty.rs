@@ -83,7 +83,7 @@ fn only_an_instructed_agent_can_be_blocked() {
 fn work_in_a_nested_repository_is_named() {
     in_repo(|repo| {
         repo.sh(&format!(
-            "git init -qb main ~/library; (cd ~/library; echo code >code; git add .; {COMMIT} -m start)
+            "git init -qb main ~/library; (cd ~/library; echo code >code; echo built >.gitignore; git add .; {COMMIT} -m start)
              git -c protocol.file.allow=always submodule -q add ~/library library
              echo own >.gitignore; git add .; {COMMIT} -m library"
         ));
@@ -91,10 +91,11 @@ fn work_in_a_nested_repository_is_named() {
             ("git init -q inner; touch inner/work", Some("inner")),
             ("git worktree add -q --detach own/tree; touch x", Some("own/tree")),
             ("echo more >>library/code; touch x", Some("library")),
+            ("touch library/new", Some("library")),
             ("git init -q own/download; touch x library/built", None),
         ] {
             let warning = nested.map(|name| {
-                format!("its work in the nested repository {name} is not on the branch, and stays in its worktree")
+                format!("its work in the nested repository {name} is not on the branch; to keep it, copy it from the kept worktree")
             });
             assert_eq!(repo.agent("t", &[], script), warning.unwrap_or_default());
         }

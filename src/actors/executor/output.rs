@@ -242,12 +242,12 @@ async fn parked(
     Some(Outcome::Parked { until, why, closes })
 }
 
-/// The model of a script or a flow is unknown, so such a task is parked without closing a limit.
+/// A script or a flow may use any model. Its limit only holds the tasks that were refused, and lets them probe.
 async fn limit_of_model(services: &Services, ended: &Ended<'_>) -> Option<String> {
     let account = ended.limits().into_iter().next()?;
     let (kind, args) = (&ended.task.action_kind, ended.task.action_args.value());
-    let model = models::requested(services, kind, args.as_object()?, ended.settings).await?;
-    Some(model_limit::name(&account, &model))
+    let model = models::requested(services, kind, args.as_object()?, ended.settings).await;
+    Some(model_limit::name(&account, model.as_deref().unwrap_or("unknown")))
 }
 
 async fn may_park(services: &Services, ended: &Ended<'_>) -> bool {

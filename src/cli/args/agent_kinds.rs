@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use leasehold::agents::{AGENTS, Agent, MAX_PROMPT_ARGUMENT};
 use leasehold::domain::agent_options::Access;
 use leasehold::domain::json::Value;
+use leasehold::domain::kinds::{ACTION_KINDS, COMMAND};
 use leasehold::domain::nearest::hint;
 use leasehold::internal::{broken_sandbox, isolation_problem};
 use leasehold::launch::{AttemptWords, placeholders};
@@ -54,7 +55,14 @@ pub(crate) fn check(task: &NewTask) -> Result<(), String> {
         }
     }
     let Some(options) = &task.settings.agent else { return Ok(()) };
-    let (kind, agent) = find(name).ok_or_else(|| unknown(name))?;
+    let is_other_kind = name == COMMAND
+        || ACTION_KINDS.contains(&name.as_str())
+        || config::kinds().iter().any(|kind| kind.name == *name);
+    let (kind, agent) = match find(name) {
+        Some(found) => found,
+        None if is_other_kind => return Err(format!("the kind {name} is not a coding agent")),
+        None => return Err(unknown(name)),
+    };
     let prompt = task.app.args.get("prompt").and_then(Value::as_str).unwrap_or_default();
     if prompt.trim().is_empty() {
         return Err("the prompt is empty".into());

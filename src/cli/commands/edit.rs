@@ -33,9 +33,6 @@ Examples:
   leasehold edit train -- ./train.sh --epochs 5
   CLAUDE_CONFIG_DIR=~/.claude-work leasehold edit todo --account work";
 
-const NO_SAVED_LOGIN: &str = "only the limit has changed: without a saved environment, a task has its worker's login; \
-                              select another with --env, as in --env CLAUDE_CONFIG_DIR=DIR";
-
 /// Change waiting tasks, or extend a timeout
 ///
 /// Only what is given changes. --timeout alone also extends the timeout of running tasks. Without options, the command or prompt,
@@ -61,7 +58,7 @@ pub(crate) struct Edit {
     refresh_env: bool,
     /// Move coding agents to another account: its limit, and the login and keys of this shell
     ///
-    /// The limit is created if it is missing. A parked task starts at once. It keeps its branch, but may need a new session.
+    /// A missing limit is created with the settings of the old one. A parked task starts at once. It keeps its branch, but may need a new session.
     #[arg(long, value_name = "LIMIT")]
     account: Option<String>,
     #[command(flatten)]
@@ -112,13 +109,14 @@ impl Edit {
         let patch = patch.unwrap_or_default();
         let mut account = self.account_move(queue).await?;
         let report = self.update(&tracker.on(queue), &patch, &mut snapshots, &mut account).await;
-        if let Some(account) = account {
-            account.finish().await;
-        }
+        let of_account = match account {
+            Some(account) => account.finish().await,
+            None => Ok(Vec::new()),
+        };
         queue.release(snapshots.into_iter().filter_map(|(_, snapshot)| snapshot)).await;
         drop(tracker);
         let ChangeReport { changed, skipped, left_out, warnings, .. } = report?;
-        warnings.iter().for_each(|warning| failure::warn(warning));
+        warnings.iter().chain(&of_account?).for_each(|warning| failure::warn(warning));
         if changed.is_empty() && left_out.is_empty() {
             selection::report_skipped(&skipped);
             return Err(Failure::Refused(
@@ -138,12 +136,23 @@ impl Edit {
         queue: &'a Queue,
     ) -> Result<Option<AccountMove<'a>>, Failure> {
         let Some(account) = &self.account else { return Ok(None) };
-        let slots = limits::known().into_iter().find(|(name, _)| name == account);
-        queue.make_limit(account, slots.and_then(|(_, slots)| slots)).await?;
+        if let Some((_, slots)) = limits::known().into_iter().find(|(name, _)| name == account) {
+            queue.make_limit(account, slots).await?;
+        }
         let mut caller = environment::caller();
         let given = variables(&self.changes.settings.variables)?;
         caller.extend(given.into_iter().map(|(name, value)| (name.into(), value.into())));
-        Ok(Some(AccountMove::new(queue, account, caller)))
+        let change = AccountMove::new(queue, account, caller);
+
+        let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
+        let selected = selection::explained(queue, queue.select(&tasks).await).await?;
+        if let Some(run) = selected.iter().find(|run| !run.has_ended()) {
+            let task = queue.stored_task(run).await?;
+            if let Some(old) = change.create_limit_like(&task, agent_of(&task)?).await? {
+                failure::say(&format!("created the limit {account}, with the settings of {old}"));
+            }
+        }
+        Ok(Some(change))
     }
 
     /// The batches that `--max-parallel` applies to, each with its number.
@@ -170,7 +179,6 @@ impl Edit {
         snapshots: &mut Vec<(Variables, Option<Snapshot>)>,
         account: &mut Option<AccountMove<'_>>,
     ) -> Result<ChangeReport, Failure> {
-        let mut lacks_login = false;
         let (mut checks, uses_reserve) = (editor::Checks::default(), self.reserve.read()?);
         let finish = |draft: &mut Draft| {
             checks.run(draft).map_err(Stop::Check)?;
@@ -191,25 +199,14 @@ impl Edit {
                 }
             }
             if let Some(account) = account {
-                let Some(agent) = agent_of(&draft.task) else {
-                    let kind = &draft.task.app.action_kind;
-                    let why = format!(
-                        "--account moves coding agents, and this is a task of the kind {kind}"
-                    );
-                    return Err(Stop::Check(Failure::Refused(why)));
-                };
-                lacks_login |= !account.apply(&mut draft.task, agent)?;
+                let agent = agent_of(&draft.task).map_err(Stop::Check)?;
+                account.apply(&mut draft.task, agent)?;
             }
             Ok(())
         };
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
         match queue.update_many_with(&tasks, patch, finish).await {
-            Ok(mut report) => {
-                if lacks_login && self.changes.settings.variables.is_empty() {
-                    report.warnings.push(NO_SAVED_LOGIN.into());
-                }
-                Ok(report)
-            }
+            Ok(report) => Ok(report),
             Err(Stop::Check(failure)) => Err(failure),
             Err(Stop::Queue(error)) => selection::explained(queue, Err(error)).await,
         }
@@ -242,9 +239,14 @@ impl Edit {
     }
 }
 
-fn agent_of(task: &NewTask) -> Option<&'static Agent> {
-    let of_kind = agent_kinds::find(&task.app.action_kind).map(|(_, agent)| agent);
-    of_kind.or_else(|| Agent::of_task(&task.app.action_kind, &task.app.args))
+fn agent_of(task: &NewTask) -> Result<&'static Agent, Failure> {
+    let kind = &task.app.action_kind;
+    let of_kind = agent_kinds::find(kind).map(|(_, agent)| agent);
+    of_kind.or_else(|| Agent::of_task(kind, &task.app.args)).ok_or_else(|| {
+        Failure::Refused(format!(
+            "--account moves coding agents, and this is a task of the kind {kind}"
+        ))
+    })
 }
 
 /// What a saved environment depends on: the names of a task's own variables, and whether it has a worktree.

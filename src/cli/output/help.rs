@@ -118,6 +118,7 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
             "timeout",
             "max_failures",
             "max_parallel",
+            "model",
             "account",
             "next",
         ],

@@ -7,8 +7,11 @@ use super::{Finding, SeenLimit, Short, Surroundings, View, explain, moment};
 use crate::domain::scheduling::limit::{UNTIL_OPENED, of_token};
 use crate::domain::scheduling::quota::{Hold, Quota};
 use crate::domain::scheduling::standing::Standing;
+use crate::domain::tasks::capability::AGENTS;
+use crate::domain::tasks::kinds::{COMMAND, need_li};
 use crate::domain::tasks::merge::REPAIR_LIMIT;
 use crate::domain::tasks::status::Status;
+use crate::domain::text::words::short_id;
 
 /// The check of a task that is not started because it would be billed.
 pub(crate) const BILLING: &str = "billing";
@@ -42,6 +45,11 @@ pub(crate) fn explain_with_quotas(
     for (name, finding) in of_limits(names(), &mut found) {
         if let Some(&at) = probes.get(name).filter(|at| **at > now) {
             finding.what += &format!(". The next probe is {}", moment(at, now));
+            let is_quota = around
+                .limits
+                .iter()
+                .any(|it| it.limit.name == name && !it.limit.is_closed_for_good());
+            finding.what.extend(task_id.filter(|_| is_quota).and_then(|id| move_advice(view, id)));
         }
         let seen = around.limits.iter().find(|seen| seen.limit.name == name);
         let Some((quota, SeenLimit { used_by, .. })) = quota_of(name).zip(seen) else { continue };
@@ -72,4 +80,17 @@ pub(crate) fn explain_with_quotas(
         found.insert(0, Finding { check: BILLING, blocks: true, what, short });
     }
     found
+}
+
+/// How to start a task whose quota is closed. Only a coding agent's own task can get another model or account.
+pub(crate) fn move_advice(view: &View, task_id: &str) -> Option<String> {
+    let is_agent = view.needs.iter().flatten().any(|token| token == AGENTS)
+        && !need_li(&view.kind)
+        && view.kind != COMMAND;
+    is_agent.then(|| {
+        format!(
+            "; to start it now, run `leasehold edit {}` with another --account, or another --model if only this one is used up",
+            short_id(task_id)
+        )
+    })
 }

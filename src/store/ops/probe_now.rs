@@ -13,6 +13,8 @@ use crate::store::schema::leasehold_limits::dsl;
 pub(crate) struct ProbeNow {
     /// Sorted, since every transaction must lock the limits in the same order.
     pub limits: BTreeSet<String>,
+    /// Whether that also goes for a quota that is used up, as after a change of the login.
+    pub includes_quotas: bool,
     /// When, in Unix seconds.
     pub at: f64,
 }
@@ -22,9 +24,10 @@ impl Operation for ProbeNow {
     type Output = ();
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        let closed_until = if self.includes_quotas { self.at } else { UNTIL_OPENED };
         for name in &self.limits {
             diesel::update(dsl::leasehold_limits.find(name))
-                .filter(dsl::closed_until.ge(UNTIL_OPENED))
+                .filter(dsl::closed_until.ge(closed_until))
                 .filter(dsl::probe_at.gt(self.at))
                 .set(dsl::probe_at.eq(self.at))
                 .execute(conn)?;
