@@ -133,7 +133,7 @@ pub(crate) async fn say_base(queue: &Queue, ids: &[impl AsRef<str>], inputs: &[P
     let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
     let Some(origin) = options.and_then(|options| options.origin) else { return };
     let base = if is_stacked {
-        newest_code(queue, &origin).await
+        newest_code(queue, &origin, ids).await
     } else {
         format!("{} ({:.7})", origin.name, origin.commit)
     };
@@ -153,10 +153,13 @@ pub(crate) async fn say_base(queue: &Queue, ids: &[impl AsRef<str>], inputs: &[P
 }
 
 /// Such as `main and the 2 results that you have not taken`.
-async fn newest_code(queue: &Queue, origin: &Origin) -> String {
+async fn newest_code(queue: &Queue, origin: &Origin, new_ids: &[impl AsRef<str>]) -> String {
     let branches = merged_branches(queue).await.unwrap_or_default();
     let own = branches.iter().find(|branch| branch.base_branch == origin.name);
-    match own.map_or(0, |branch| branch.results.len()) {
+    // A quick worker may have merged the new tasks already.
+    let is_new = |id: &str| new_ids.iter().any(|new| new.as_ref() == id);
+    let results = own.iter().flat_map(|branch| &branch.results);
+    match results.filter(|result| !is_new(&result.task)).count() {
         0 => origin.name.clone(),
         count => {
             format!("{} and the {} that you have not taken", origin.name, plural(count, "result"))
