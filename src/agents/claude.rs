@@ -91,6 +91,9 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
             [Some(session), key, model, directory].into_iter().flatten().collect()
         }
         ("system", "permission_denied") => denial(line),
+        ("system", "notification") if line["key"] == "stop-hook-block-cap" => {
+            vec![Event::HookWarning("a Stop hook refused the work until the agent gave up".into())]
+        }
         ("system", "api_retry") => {
             let (attempt, max) = (&line["attempt"], &line["max_retries"]);
             vec![Event::Notice(format!("{}; retry {attempt} of {max}", text(&line["error"])))]
@@ -99,7 +102,15 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
         ("user", _) if line["hook_feedback"]["event"] == "Stop" => {
             vec![Event::Notice("a Stop hook makes the agent continue".into())]
         }
-        ("user", _) => blocks.iter().filter_map(tool_error).collect(),
+        ("user", _) => {
+            let is_by_hook =
+                items(&line["tool_result_meta"]).iter().any(|it| it["refused_by"] == "hook");
+            blocks
+                .iter()
+                .filter_map(tool_error)
+                .chain(is_by_hook.then_some(Event::DeniedByRule))
+                .collect()
+        }
         ("tool_progress" | "keep_alive", _) => vec![Event::Heartbeat],
         ("stream_event", _) if line["event"]["type"] == "ping" => vec![Event::Heartbeat],
         ("rate_limit_event", _) => quota::events(&line["rate_limit_info"]),
@@ -171,9 +182,14 @@ fn result(line: &Value) -> Vec<Event> {
     let is_cloud = |model: &Value| !matches!(text(&model["provider"]), "" | "firstParty");
     let mut models = line["modelUsage"].as_object().into_iter().flat_map(|all| all.values());
     let cloud = models.any(is_cloud).then_some(Event::Payer(Payer::Cloud));
-    let stopped = (line["terminal_reason"] == "hook_stopped").then_some(Event::StoppedByHook);
+    let stopped = (line["terminal_reason"] == "hook_stopped").then(|| {
+        Event::HookWarning(
+            "a hook stopped the agent before it finished; a reply continues the work".into(),
+        )
+    });
+    let blocked = blocked_prompt(line).map(|_| Event::PromptBlocked);
     let session = Event::session(&line["session_id"]);
-    let events = [session, total(line).map(Event::Total), spent, cloud, stopped];
+    let events = [session, total(line).map(Event::Total), spent, cloud, stopped, blocked];
     events.into_iter().flatten().chain(denials(line)).chain([end_of_turn(line)]).collect()
 }
 

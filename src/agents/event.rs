@@ -81,8 +81,10 @@ pub enum Event {
     },
     /// A rule or a hook has denied a tool, so a higher access level would not allow it.
     DeniedByRule,
-    /// A hook has ended the turn before the model was finished.
-    StoppedByHook,
+    /// A hook has kept the prompt from the model, so the session does not have it.
+    PromptBlocked,
+    /// A hook has cut the turn short, or has never accepted its end. The text says which.
+    HookWarning(String),
 }
 
 /// An error of an agent.

@@ -65,10 +65,11 @@ pub struct Summary {
     outcome_message: Option<String>,
     /// Whether a tool was called after that message.
     has_acted_since_outcome: bool,
-    /// A question or obstacle after which the agent called itself done, without doing anything in between.
+    /// A question or an obstacle that the agent has named, and then dropped to call itself done.
     pub(super) retracted: Option<String>,
     answer: Option<String>,
-    pub(super) is_stopped_by_hook: bool,
+    pub(super) hook_warning: Option<String>,
+    is_prompt_blocked: bool,
     denied: Vec<String>,
     pub(super) denied_calls: DeniedCalls,
     pub(crate) sandbox_fault: Option<String>,
@@ -188,7 +189,8 @@ impl Summary {
                 self.denied_calls.add_file(&tool, relative.unwrap_or(&path));
             }
             Event::DeniedByRule => self.denied_calls.is_denied_by_rule = true,
-            Event::StoppedByHook => self.is_stopped_by_hook = true,
+            Event::PromptBlocked => self.is_prompt_blocked = true,
+            Event::HookWarning(words) => self.hook_warning = Some(words),
             Event::SandboxFailed(why) => self.sandbox_fault = Some(shortened_to_bytes(&why, 200)),
             Event::Tool { name, .. } => {
                 self.has_run_command |= name == "Bash";
@@ -250,7 +252,9 @@ impl Summary {
         let has_acted = std::mem::take(&mut self.has_acted_since_outcome);
         match (earlier.as_deref().and_then(declared), declared(&self.message)) {
             (Some((AgentOutcome::Done, _)), Some((AgentOutcome::Done, _))) => {}
-            (Some((_, obstacle)), Some((AgentOutcome::Done, _))) if !has_acted => {
+            // Further work may overcome an obstacle, but only the user can answer a question.
+            (Some((AgentOutcome::Blocked, _)), Some((AgentOutcome::Done, _))) if has_acted => {}
+            (Some((_, obstacle)), Some((AgentOutcome::Done, _))) => {
                 let last_paragraph = obstacle.rsplit("\n\n").next().unwrap_or_default();
                 self.retracted = Some(shortened_to_bytes(&last_paragraph.replace('\n', " "), 300));
             }
@@ -271,7 +275,7 @@ impl Summary {
             answer: self.answer,
             denied: self.denied,
             denied_calls: self.denied_calls,
-            is_stopped_by_hook: self.is_stopped_by_hook,
+            hook_warning: self.hook_warning,
             retracted: self.retracted,
             sandbox_fault: self.sandbox_fault,
             has_run_command: self.has_run_command,
@@ -289,7 +293,7 @@ impl Summary {
             sandbox_fault: turn.sandbox_fault,
             has_run_command: turn.has_run_command,
             started_commands: turn.started_commands,
-            is_stopped_by_hook: turn.is_stopped_by_hook,
+            hook_warning: turn.hook_warning,
             retracted: turn.retracted,
             has_ended: true,
             tail: self.tail,
@@ -299,7 +303,7 @@ impl Summary {
 
     /// The session that a later attempt can resume.
     pub fn session(&self) -> Option<&str> {
-        self.session.as_deref().filter(|_| !self.has_lost_session())
+        self.session.as_deref().filter(|_| !self.has_lost_session() && !self.is_prompt_blocked)
     }
 
     /// The last message that names an outcome, or else the final one. It is cut after 1 MiB.

@@ -14,8 +14,7 @@ pub(crate) struct Turn {
     pub(super) denied_calls: DeniedCalls,
     pub(super) sandbox_fault: Option<String>,
     pub(super) has_run_command: bool,
-    #[serde(default)]
-    pub(super) is_stopped_by_hook: bool,
+    pub(super) hook_warning: Option<String>,
     pub(super) retracted: Option<String>,
     #[serde(default)]
     pub(super) started_commands: i32,

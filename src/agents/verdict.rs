@@ -193,14 +193,11 @@ impl Circumstances<'_> {
             format!("the sandbox could not start, so commands failed ({why}); {}", fault.remedy())
         });
         let denied = summary.denied_calls.warning(denied, self.settings);
-        let stopped = summary
-            .is_stopped_by_hook
-            .then(|| "a hook stopped the agent before it finished".into());
+        let of_hook = summary.hook_warning.clone();
         // Only an agent with an access level was asked to name its outcome.
         let retracted = self.settings.access().and(summary.retracted.as_ref());
-        let retracted = retracted.map(|words| {
-            format!("it called itself done without further work, after saying: {words}")
-        });
+        let retracted =
+            retracted.map(|words| format!("it called itself done, although it had said: {words}"));
         let silent = (self.agent.is_some() && summary.is_cut_short())
             .then(|| "the agent reported no result".into());
         let unknown = self.settings.access().and(summary.answer()).and_then(unknown_outcome);
@@ -210,7 +207,7 @@ impl Circumstances<'_> {
             self.settings.worktree.is_some() && self.settings.access() >= Some(Access::Edit);
         let empty = (self.agent.is_some() && !is_inspected && summary.has_empty_answer())
             .then(|| EMPTY_ANSWER.into());
-        [unknown, retracted, sandbox, denied, stopped, silent, empty, self.leftovers]
+        [unknown, retracted, sandbox, denied, of_hook, silent, empty, self.leftovers]
             .into_iter()
             .flatten()
     }

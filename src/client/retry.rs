@@ -60,6 +60,8 @@ pub struct RetryOptions {
     pub priority: Option<i32>,
     /// The timeout of the selected tasks, in seconds. By default they keep theirs.
     pub timeout: Option<f64>,
+    /// The model of the selected tasks that are coding agents. By default they keep theirs.
+    pub model: Option<String>,
     /// The CPUs of the selected tasks. By default they keep theirs, and 0 reserves none.
     pub cpus: Option<u32>,
     /// Their memory in bytes, in the same way.
@@ -510,6 +512,11 @@ impl Queue {
                             .extend(Box::pin(base::old_base_warning(&new, origins)).await),
                     }
                     new.settings.timeout = options.timeout.or(new.settings.timeout);
+                    if let Some((agent, model)) =
+                        new.settings.agent.as_mut().zip(options.model.clone())
+                    {
+                        agent.model = Some(model);
+                    }
                     new = options.cpus.into_iter().fold(new, NewTask::cpus);
                     new = options.mem.into_iter().fold(new, NewTask::mem);
                     if resumes.is_some() {

@@ -12,7 +12,7 @@ use crate::domain::describe::quoted;
 use crate::domain::isolation::Isolation;
 use crate::domain::merge::MERGED_PREFIX;
 use crate::domain::missed::MissedCause;
-use crate::domain::model_limit::is_model_limit;
+use crate::domain::model_limit::is_of_known_model;
 use crate::domain::notation::{length_in_words, size_in_words};
 use crate::domain::payer::Payer;
 use crate::domain::timestamp;
@@ -154,8 +154,8 @@ impl Report {
         if !is_held && !limit.reason.as_ref().is_some_and(has_advice) {
             text += &format!("; `leasehold limit open {}` opens it now", quoted(&limit.name));
         }
-        if is_model_limit(&limit.name) {
-            text += ". An agent's task can use another model: `leasehold edit TASK --model NAME`";
+        if is_of_known_model(&limit.name) {
+            text += ", and `leasehold edit TASK --model NAME` gives a task another model";
         }
         Notice { subject: NoticeSubject::Limit, label: format!("limit {}", limit.name), text }
     }

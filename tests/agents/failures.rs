@@ -274,3 +274,15 @@ fn an_editing_agent_without_a_directory_does_not_start_in_the_home_directory() {
         assert_has(bench.run(&id).error_detail.unwrap(), "has no directory");
     });
 }
+
+#[test]
+fn a_retry_can_correct_the_model() {
+    on_sqlite(|bench| {
+        plan(bench, &["context"]);
+        let id = agent(bench, "claude", &["--model", "sonet"]);
+        work(bench, &[]);
+        run(bench, &["retry", &id, "--model", "sonnet"]);
+        work(bench, &[]);
+        assert_has(call(bench, 2), "--model sonnet");
+    });
+}

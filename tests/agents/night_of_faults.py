@@ -61,9 +61,10 @@ class NightTest(RepositoryTest):
             self.assertEqual(states(), [(closed, attempts)] * 2)
 
         fault("limit", resets_at=time.time() + 240 * 60)
-        for minutes in 115, 230:
+        # The quota is probed an hour after it has closed.
+        for minutes, attempts in (115, 9), (170, 9), (230, 10):
             work_after(minutes)
-            self.assertEqual(states(), [(parked, 9)] * 2)
+            self.assertEqual(states(), [(parked, attempts)] * 2)
 
         FAULT.unlink()
         work_after(245)

@@ -284,7 +284,9 @@ fn no_probe_runs_while_the_user_keeps_a_limit_closed() {
 #[test]
 fn another_account_takes_a_parked_task_with_the_login_of_this_shell() {
     on_sqlite(|bench| {
-        plan(bench, &[&*refused("seven_day"); 2]);
+        let refused = refused("seven_day");
+        // The new login lacks the session, so the probe's first attempt sends no request.
+        plan(bench, &[&refused, &refused, "session-lost"]);
         let id = agent(bench, "claude", &[]);
         work_once(bench);
         run(bench, &["limit", "set", "claude", "2", "--spend", "9"]);
@@ -299,7 +301,7 @@ fn another_account_takes_a_parked_task_with_the_login_of_this_shell() {
         exits(0, edit.env("CLAUDE_CONFIG_DIR", "/work-login"));
         work(bench, &[]);
         assert_eq!(bench.run(&id).status, "completed");
-        let environment = fs::read_to_string(bench.file("env.3")).unwrap();
+        let environment = fs::read_to_string(bench.file("env.4")).unwrap();
         assert_has(environment, "CLAUDE_CONFIG_DIR=/work-login");
         assert!(limit(bench)["closed_until"].is_f64(), "the first account stays closed");
 

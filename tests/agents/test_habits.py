@@ -41,7 +41,7 @@ class HookTest(RepositoryTest):
 
     def test_a_question_is_shown_if_the_agent_calls_itself_done_after_a_hook(self):
         script = self.root / "hook.sh"
-        again = r"printf %s 'script: say Noted.\nOUTCOME: done' >&2; exit 2"
+        again = r"printf %s 'script: shell true ;; say Noted.\nOUTCOME: done' >&2; exit 2"
         script.write_text(f"grep -q 'stop_hook_active.:true' || {{ {again}; }}")
         hook("Stop", f"sh {script}")
         task = work("asked", r"script: write half.txt ;; say Which format?\nOUTCOME: question")
@@ -53,6 +53,17 @@ class HookTest(RepositoryTest):
         task = work("blocked", "script: write a.txt", "--access", "read")
         self.assertEqual((task["status"], task["lease_attempts"], requests()), ("failed", 1, []))
         self.assertRegex(task["status_reason_summary"], "(?s)a hook blocked the prompt: .*no secrets")
+        run("reply", "blocked", "This would lack the task", code=1)
+
+    def test_a_stop_hook_that_never_passes_needs_attention(self):
+        hook("Stop", "echo 'The tests fail' >&2; exit 2")
+        task = work("red", "script: write a.txt")
+        self.assertIn("a Stop hook refused the work", task["status_reason_summary"])
+
+    def test_no_access_level_is_advised_for_what_a_hook_denies(self):
+        hook("PreToolUse", "echo protected >&2; exit 2")
+        task = work("denied", "script: write a.txt")
+        self.assertIn("Write `a.txt`; a permission rule or hook forbids it", task["status_reason_summary"])
 
     def test_work_that_a_hook_has_cut_short_is_not_merged(self):
         hook("PostToolUse", """echo '{"continue": false}'""")

@@ -247,7 +247,7 @@ async fn limit_of_model(services: &Services, ended: &Ended<'_>) -> Option<String
     let account = ended.limits().into_iter().next()?;
     let (kind, args) = (&ended.task.action_kind, ended.task.action_args.value());
     let model = models::requested(services, kind, args.as_object()?, ended.settings).await;
-    Some(model_limit::name(&account, model.as_deref().unwrap_or("unknown")))
+    Some(model_limit::name(&account, model.as_deref().unwrap_or(model_limit::UNKNOWN)))
 }
 
 async fn may_park(services: &Services, ended: &Ended<'_>) -> bool {

@@ -68,6 +68,9 @@ pub(crate) struct Retry {
     /// A new timeout for the new tasks, such as 8h
     #[arg(long, value_name = "DURATION", value_parser = seconds)]
     timeout: Option<f64>,
+    /// Another model for the coding agents among them
+    #[arg(long, value_name = "NAME")]
+    model: Option<String>,
     /// Reserve this many CPUs for the new tasks
     #[arg(long, value_name = "N")]
     cpus: Option<u32>,
@@ -205,6 +208,7 @@ impl Retry {
         options.not_before = when.not_before;
         options.expires = when.expires;
         (options.priority, options.timeout) = (self.when.rank(), self.timeout);
+        options.model.clone_from(&self.model);
         (options.cpus, options.mem) = (self.cpus, self.mem);
         (options.resume, options.state_dir) = (self.resume, self.state.directory().ok());
         options.command =

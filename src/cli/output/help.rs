@@ -106,9 +106,17 @@ pub(crate) fn essential(verb: &str) -> Option<&'static [&'static str]> {
         "merge" => &["wait", "variables", "json"],
         "discard" => &["merged", "wait", "variables", "json"],
         "why" => &["what_if", "json"],
-        "retry" => {
-            &["edit", "resume", "update_base", "timeout", "mem", "statuses", "since", "after"]
-        }
+        "retry" => &[
+            "edit",
+            "resume",
+            "update_base",
+            "timeout",
+            "model",
+            "mem",
+            "statuses",
+            "since",
+            "after",
+        ],
         "edit" => &[
             "after",
             "name",

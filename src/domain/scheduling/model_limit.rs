@@ -5,6 +5,8 @@
 //! when the task is about to start while the limit is closed. Edits and retries drop it again.
 
 const PREFIX: &str = "model:";
+/// Stands for the model of a script or a flow, which may use any.
+pub(crate) const UNKNOWN: &str = "unknown";
 const MAX_MODEL_CHARS: usize = 40;
 
 /// The name of the limit for this model, as a task names it.
@@ -21,6 +23,11 @@ pub(crate) fn account_of(limit: &str) -> Option<&str> {
 
 pub(crate) fn is_model_limit(limit: &str) -> bool {
     account_of(limit).is_some()
+}
+
+/// Whether this is the limit of a model that its tasks have asked for, so that an edit can give them another.
+pub(crate) fn is_of_known_model(limit: &str) -> bool {
+    account_of(limit).is_some_and(|account| limit != name(account, UNKNOWN))
 }
 
 #[cfg(test)]

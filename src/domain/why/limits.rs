@@ -5,6 +5,7 @@ use std::collections::HashMap;
 
 use super::{Finding, SeenLimit, Short, Surroundings, View, explain, moment};
 use crate::domain::scheduling::limit::{UNTIL_OPENED, of_token};
+use crate::domain::scheduling::model_limit::is_model_limit;
 use crate::domain::scheduling::quota::{Hold, Quota};
 use crate::domain::scheduling::standing::Standing;
 use crate::domain::tasks::capability::AGENTS;
@@ -87,9 +88,11 @@ pub(crate) fn move_advice(view: &View, task_id: &str) -> Option<String> {
     let is_agent = view.needs.iter().flatten().any(|token| token == AGENTS)
         && !need_li(&view.kind)
         && view.kind != COMMAND;
+    let mut limits = view.needs.iter().flatten().filter_map(|token| of_token(token));
+    let flags = if limits.any(is_model_limit) { "--model or --account" } else { "--account" };
     is_agent.then(|| {
         format!(
-            "; to start it now, run `leasehold edit {}` with another --account, or another --model if only this one is used up",
+            "; to start it now, run `leasehold edit {}` with another {flags}",
             short_id(task_id)
         )
     })

@@ -184,6 +184,13 @@ pub(super) fn begin_probe(
     Ok(())
 }
 
+/// Makes the probe of this task due again, since its attempt has sent no request.
+pub(super) fn repeat_probe(conn: &mut AnyConn, task_id: &str, at: f64) -> QueryResult<()> {
+    let probed = dsl::leasehold_limits.filter(dsl::probe_id.eq(task_id));
+    let due = (dsl::probe_at.eq(at), dsl::probe_id.eq(None::<String>));
+    diesel::update(probed).set(due).execute(conn).map(drop)
+}
+
 /// Opens the limits whose probe is this task, since the provider has accepted it.
 #[derive(Debug, Clone)]
 pub(crate) struct AccountWorks {

@@ -1,6 +1,6 @@
 //! How attempts end: a task finishes, is requeued, or waits for another attempt.
 
-use super::accounts::{Closing, schedule_quota_probe};
+use super::accounts::{Closing, repeat_probe, schedule_quota_probe};
 use super::change::{AttemptNumber, Change, Made, PlainChange, PlainKind, WORKER, swap};
 use super::limits::close;
 use super::merges::add_row;
@@ -212,7 +212,13 @@ impl Finish {
                 status
             }
             Outcome::Requeued(reason) => {
-                change.move_unless_cancelled(conn, Status::Queued, reason)?
+                let status = change.move_unless_cancelled(conn, Status::Queued, reason)?;
+                let is_unsent =
+                    [ReasonCode::SESSION_LOST, ReasonCode::MODEL_LIMIT].contains(&reason.code);
+                if status.is_some() && is_unsent {
+                    repeat_probe(conn, &self.attempt.task_id, self.at)?;
+                }
+                status
             }
             Outcome::Lost { loss, max } => change.lose(conn, *loss, *max)?,
         };
