@@ -286,7 +286,6 @@ pub const ALL: [Hot; 34] = [
             "leasehold_watched",
             QUEUE,
             NOTIFICATIONS_DUE,
-            "leasehold_closed_limits",
         ],
         run: |on, tag| {
             on.read(&ops::conditions(id(tag, 1)));

@@ -167,7 +167,9 @@ pub fn check(place: &Place, tag: &str, state: &str, large: bool) {
             let is_small = |line: &&String| {
                 let tables =
                     ["pauses", "batch_cancels", "limits", "quotas", "schedules", "workers"];
+                // A bitmap scan names only its index.
                 tables.iter().any(|table| line.contains(&format!("leasehold_{table}")))
+                    || line.contains("leasehold_closed_limits")
             };
             for line in plan.iter().filter(|line| !is_small(line)) {
                 if let Some(why) = scans_or_sorts(line) {
