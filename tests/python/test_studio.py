@@ -293,6 +293,8 @@ class BothStores:
         self.waits(parked, "restart Studio (with the new key")
         queued = self.launch(agent("STEP_two"))
         self.until(lambda: self.sessions(queued) == ["cancelled"])
+        # The session ends before its attempt, and a run that is still running gets the new key later.
+        self.until(lambda: self.task("STEP_two")["status"] == "queued")
         self.stop()
         self.start(ANTHROPIC_API_KEY="new")
         self.assertIn("Unfinished runs now use this Studio's ANTHROPIC_API_KEY", self.log())
