@@ -120,8 +120,9 @@ fn parse(line: &Value) -> Option<Vec<Event>> {
     })
 }
 
-/// Denying a further worktree is no obstacle, since the agent then works in the one that it has.
+/// We deny worktrees for subagents on purpose, so that denial is not reported as a problem.
 fn denial(line: &Value) -> Vec<Event> {
+    // This event lacks the tool's input, so only Claude Code's message shows what was denied.
     if text(&line["message"]).contains("with isolation:worktree") {
         return Vec::new();
     }
@@ -164,7 +165,7 @@ fn tool_error(block: &Value) -> Option<Event> {
         && rest.contains("is disabled")
     {
         let tool = rest.split('.').next()?;
-        // The agent then stays in the worktree that it has.
+        // We deny this tool on purpose, so it is not reported as a problem.
         return (tool != settings::ENTER_WORKTREE).then(|| Event::Denied(tool.into()));
     }
     if let Some(why) = message

@@ -1,4 +1,4 @@
-//! Tells a new session what was said in the earlier one.
+//! Formats the earlier prompts and answers of a conversation for the first prompt of a new session.
 
 use crate::domain::harmless::cut;
 

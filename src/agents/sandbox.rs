@@ -121,6 +121,7 @@ pub(crate) fn reported_fault(message: String) -> Fault {
     let refused = if message.starts_with("apply-seccomp: ") {
         Refused::Nesting
     } else if message.contains("mount proc") {
+        // bubblewrap has no error codes, only this message.
         Refused::Proc
     } else {
         Refused::Namespaces

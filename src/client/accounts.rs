@@ -23,11 +23,11 @@ pub struct AccountMove<'a> {
     caller: Variables,
     /// The new snapshots, by the path of the old one and the agent. The tasks of a batch share one.
     snapshots: HashMap<(String, &'static str), Snapshot>,
-    /// The first task that was moved, and what has become of its login.
+    /// The first moved task, with its agent and whether its login changed. The warnings are based on it.
     first: Option<(NewTask, &'static Agent, Login)>,
 }
 
-/// What a move has done to the variables that select a task's account.
+/// Whether a move changed the variables that select a task's login.
 #[derive(Clone, Copy)]
 enum Login {
     Changed,

@@ -83,7 +83,7 @@ pub(crate) fn probe_with_unshare(unshare: &Path) -> Result<(), Fault> {
         .map_err(|message| Fault { refused: Refused::Namespaces, message })
 }
 
-/// Runs a command to its end. An error has what it has printed.
+/// Runs a command and waits for it. If it fails, the error is its standard error.
 pub(crate) fn try_run(command: &mut Command) -> Result<(), String> {
     match command.stdin(Stdio::null()).output() {
         Ok(output) if output.status.success() => Ok(()),

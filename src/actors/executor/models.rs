@@ -40,7 +40,8 @@ pub(super) async fn admit(
     settings: &TaskSettings,
 ) -> Result<(), LaunchFailure> {
     let needs = task.required_capabilities.as_deref().unwrap_or_default();
-    let (kind, args) = (&task.action_kind, &task.action_args);
+    let kind = &task.action_kind;
+    let args = &task.action_args;
     let standing = Standing::of(needs);
     if standing.is_check_only || services.config.launch.adapters.agent_of(kind, args).is_none() {
         return Ok(());

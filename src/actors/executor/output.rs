@@ -245,7 +245,8 @@ async fn parked(
 /// A script or a flow may use any model. Its limit only holds the tasks that were refused, and lets them probe.
 async fn limit_of_model(services: &Services, ended: &Ended<'_>) -> Option<String> {
     let account = ended.limits().into_iter().next()?;
-    let (kind, args) = (&ended.task.action_kind, ended.task.action_args.value());
+    let kind = &ended.task.action_kind;
+    let args = ended.task.action_args.value();
     let model = models::requested(services, kind, args.as_object()?, ended.settings).await;
     Some(model_limit::name(&account, model.as_deref().unwrap_or(model_limit::UNKNOWN)))
 }

@@ -156,7 +156,8 @@ pub(super) fn admit_probes(
     if !limits.iter().any(|(limit, _)| limit.is_closed(now)) {
         return Ok(Vec::new());
     }
-    let (probes, mut due) = (next_probes(now).run(conn)?, Vec::new());
+    let probes = next_probes(now).run(conn)?;
+    let mut due = Vec::new();
     for (limit, used) in limits {
         if probes.get(&limit.name).is_some_and(|at| *at <= now) {
             let slots = i32::try_from(*used + 1).unwrap_or(i32::MAX);
