@@ -8,8 +8,10 @@ pub use crate::client::batches::{
     preview_new_list,
 };
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
+pub use crate::client::board::{Board, BoardCounts, BoardList, BoardRow, board};
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::pacer::Pacer;
+pub use crate::client::progress::doings;
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::reply::start_new_session;
 pub use crate::client::resources::size_warnings;
@@ -34,6 +36,7 @@ pub use crate::environment::names::is_agents_variable;
 pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_signals_blocked};
+pub use crate::report::text::wrapped;
 pub use crate::report::work::{joint_advice, mark_of};
 pub use crate::store::meter::{Meter, Reading, Stage};
 pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem};
@@ -97,4 +100,9 @@ pub fn proves(settings: &crate::types::TaskSettings) -> bool {
 /// Whether this task is a reply that has found its agent's session gone.
 pub fn has_lost_session(task: &crate::store::Run) -> bool {
     task.grounds().is_session_lost
+}
+
+/// Whether the message of this work ends with a doubt or a warning.
+pub fn has_warnings(work: &crate::client::WorkSummary) -> bool {
+    work.has_warnings
 }

@@ -3,6 +3,7 @@
 //! Each agent is one file that defines an [`Agent`], listed in [`AGENTS`]. Everything else works on its [`Event`]s.
 
 mod account;
+pub(crate) mod action;
 mod billing;
 mod claude;
 mod codex;

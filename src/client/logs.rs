@@ -13,8 +13,8 @@ use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
 pub use attempt::last_output;
-pub(crate) use attempt::last_output_in;
-use attempt::{AttemptLog, Location, named_agent};
+use attempt::{AttemptLog, Location};
+pub(super) use attempt::{last_output_in, named_agent};
 pub use chunk::{LogChunk, LogEntry, LogNote};
 pub use options::{LogCursor, LogOptions, LogStart};
 use shared::SharedLog;

@@ -60,7 +60,7 @@ impl Queue {
     }
 
     /// As [`Queue::work_states`], but git is not asked again about the `known` results.
-    async fn states_given(
+    pub(super) async fn states_given(
         &self,
         tasks: &[&Run],
         known: &[Entry],

@@ -11,7 +11,7 @@ pub(crate) mod sections;
 mod task;
 #[cfg(test)]
 mod tests;
-mod text;
+pub(crate) mod text;
 mod tone;
 mod wording;
 pub(crate) mod work;

@@ -319,7 +319,7 @@ fn padded(text: &str, width: usize) -> String {
 }
 
 /// Wraps at spaces, but not within a command of this program, which people copy.
-fn wrapped(text: &str, width: usize) -> Vec<String> {
+pub fn wrapped(text: &str, width: usize) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         match words.last_mut() {

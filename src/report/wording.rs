@@ -3,8 +3,8 @@
 use super::batch::BatchSection;
 use super::phrases::{at_least, dollars, grouped};
 use super::{
-    CheckResult, ClosedLimit, KeptWorktree, PayerCost, Report, ReportCost, ReportedBranch,
-    ReportedTask, RunningTask, SetAsideBranch, WaitingTasks,
+    CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
+    RunningTask, SetAsideBranch, WaitingTasks,
 };
 use crate::domain::agent_outcome::AgentOutcome;
 use crate::domain::compat::stored_text::{has_reopening, spawn_error};
@@ -14,7 +14,6 @@ use crate::domain::merge::MERGED_PREFIX;
 use crate::domain::missed::MissedCause;
 use crate::domain::model_limit::is_of_known_model;
 use crate::domain::notation::{length_in_words, size_in_words};
-use crate::domain::payer::Payer;
 use crate::domain::timestamp;
 use crate::domain::words::{plural, short_id};
 use crate::domain::work::advice::Step;
@@ -190,22 +189,13 @@ impl Report {
         }
     }
 
-    /// The remarks below the lists.
+    /// The remarks below the lists. An ordinary report has none.
     pub fn footnotes(&self) -> Vec<String> {
-        let has_bound = self.quotas.iter().any(|quota| quota.is_bounded());
-        let bounds = "Running attempts can overshoot a limit's bounds: see `leasehold limit list`.";
-        let is_notional =
-            |part: &PayerCost| part.payer == Some(Payer::Subscription) && part.cost.usd.is_some();
-        let notional = "Notional dollars are not billed: a subscription covers them.";
         let set_aside = self.set_aside_branches.iter().map(|old| {
             let SetAsideBranch { repository, branch, reference } = old;
             format!("{branch} in {repository} no longer fitted its base, and has started afresh. The old one is {reference}.")
         });
-        set_aside
-            .chain(self.superseded_in_words())
-            .chain(self.cost_by_payer.iter().any(is_notional).then(|| notional.into()))
-            .chain(has_bound.then(|| bounds.into()))
-            .collect()
+        set_aside.collect()
     }
 
     fn time(&self, at: f64) -> String {
@@ -224,7 +214,7 @@ fn worktree_notice(tree: &KeptWorktree) -> Notice {
     } else {
         "tries the commit again, and then deletes it"
     };
-    text += &format!("; `leasehold clean {id} --worktrees` {effect}");
+    text += &format!("; `leasehold prune {id} --worktrees` {effect}");
     Notice { subject: NoticeSubject::Task(tree.task_id.clone()), label: tree.label.clone(), text }
 }
 

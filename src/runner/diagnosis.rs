@@ -20,6 +20,7 @@ use crate::domain::diagnosis::Diagnosis;
 use crate::domain::fnv::fnv;
 use crate::domain::grounds::CommandEnd;
 use crate::domain::isolation::Isolation;
+use crate::domain::work::phase::Phase;
 use crate::launch::merge_check::{Place, Rules};
 use crate::process::disk::children;
 use crate::process::file_users::server_in;
@@ -149,6 +150,7 @@ impl Experiment<'_> {
         (bases, name): (&[String], &str),
         doubts: &[String],
     ) -> Result<Diagnosed, Unready> {
+        self.runner.set_phase(Some(Phase::Diagnosing));
         let mut found = Diagnosed::default();
         if failure.end == CommandEnd::TimedOut {
             // A repeat would take as long again.

@@ -9,6 +9,7 @@ use super::worktree::Unready;
 use super::{FAILED, Runner, STOPPED, say};
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::merge::{Candidate, Checked, Verdict};
+use crate::domain::work::phase::Phase;
 use crate::launch::merge_check::MergeCheck;
 use crate::process::End;
 use crate::worktree::{Tree, WorktreeError};
@@ -60,6 +61,7 @@ impl Merge<'_> {
         }
         for check in checks {
             say(&format!("running the check {} of {}", check.of.check.name(), check.of.owner));
+            self.runner.set_phase(Some(Phase::Checking(check.of.check.name())));
             let without_ci = self.runner.known_without_ci(self.tree, check, &candidate.base);
             let check = without_ci.as_ref().unwrap_or(check);
             let Some(failure) = self.run(check, &candidate.commit)? else { continue };

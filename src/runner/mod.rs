@@ -14,7 +14,8 @@ mod fingerprint;
 mod interruption;
 mod judging;
 mod merge;
-pub(crate) mod process;
+pub(crate) mod phase;
+mod process;
 mod proof;
 mod sandbox;
 pub(crate) mod script;
@@ -36,6 +37,7 @@ use crate::domain::grounds::{CommandEnd, StartFault, Unmet};
 use crate::domain::json_schema::LONGEST_JSON;
 use crate::domain::results;
 use crate::domain::run::Attempt;
+use crate::domain::work::phase::Phase;
 use crate::domain::workflow::{self, BegunStep};
 use crate::guardian::{Findings, TASK_DIR, TaskDir};
 use crate::isolation::Bubblewrap;
@@ -105,6 +107,7 @@ pub(crate) fn run() -> ! {
         check_output: Vec::new(),
         base: None,
         begun_proofs: 0,
+        phase: None,
         is_silence_reported: false,
     };
     let until = runner.script.timeout.map(|timeout| runner.process.start_timeout(timeout));
@@ -116,12 +119,15 @@ pub(crate) fn run() -> ! {
         }
         let outcome =
             runner.unchecked_work().map_or_else(|| runner.run_steps(&steps, until), Ok)?;
+        let check = runner.script.check.as_ref();
+        runner.set_phase(check.map(|check| Phase::Checking(check.of.check.name())));
         let result = match &mut locked {
             Some((tree, wanted)) => runner.check_in_tree(tree, wanted, &outcome, until),
             None => runner.check(&outcome, None),
         };
         result.inspect_err(|_| runner.note_unchecked_work(&outcome))
     });
+    runner.set_phase(None);
     let end = result.err().unwrap_or(End::Exited(0));
     let warning = runner.process.output_file.take().and_then(|file| file.problem);
     pass_on(&Findings { warning, ..runner.findings });
@@ -191,6 +197,7 @@ struct Runner {
     base: Option<String>,
     /// How many attempts have begun the experiments on this work.
     begun_proofs: u32,
+    phase: Option<Phase>,
     /// Whether the standard error already says that the store does not answer.
     is_silence_reported: bool,
 }

@@ -20,6 +20,7 @@ use crate::domain::secret::masked;
 use crate::domain::work::evidence::{
     CANNOT_FAIL, FailedTrial, PlantedTest, TestEvidence, Trial, Trials, Uncertainty, conclude,
 };
+use crate::domain::work::phase::Phase;
 use crate::process::End;
 use crate::worktree::{Experiments, Needs, PLANTED_MESSAGE, Tree};
 
@@ -126,25 +127,26 @@ impl Laboratory<'_> {
         let experiments = self.experiments;
         let mut trials = Trials::default();
         if experiments.touched.may_affect_old_tests() {
-            trials.old_tests = Some(self.trial(&experiments.old_tests()?)?);
+            trials.old_tests = Some(self.trial(Phase::OldTests, &experiments.old_tests()?)?);
         }
         if experiments.touched.has_tests_for_code() {
-            trials.new_tests = Some(self.trial(&experiments.new_tests()?)?);
+            trials.new_tests = Some(self.trial(Phase::NewTests, &experiments.new_tests()?)?);
         }
         if let Some([work, base]) = experiments.planted(&line_of(&self.check.command))? {
-            trials.planted = Some(self.trial(&work)?);
+            trials.planted = Some(self.trial(Phase::PlantedTest, &work)?);
             if trials.planted == Some(Trial::Passed) {
-                trials.planted_on_base = Some(self.trial(&base)?);
+                trials.planted_on_base = Some(self.trial(Phase::PlantedTest, &base)?);
             }
         }
         if trials.need_base() {
-            trials.base = Some(self.trial(&experiments.base()?)?);
+            trials.base = Some(self.trial(Phase::BaseTests, &experiments.base()?)?);
         }
         Ok(trials)
     }
 
     /// Runs the check on a tree object, unless the result is cached. Other tasks and later attempts share the cache.
-    fn trial(&mut self, files: &str) -> Result<Trial, Unready> {
+    fn trial(&mut self, phase: Phase, files: &str) -> Result<Trial, Unready> {
+        self.runner.set_phase(Some(phase));
         let key = format!("files {files} {}", self.check.of.place.rules.sets_ci);
         let Some(path) = self.runner.base_file(self.twin, self.check, &key) else {
             return self.run(files);

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::{Runner, STOPPED, say, task_dir};
 use crate::domain::contract::WAITS_FOR_TURN;
+use crate::domain::work::phase::Phase;
 use crate::process::{End, disk};
 use crate::worktree::{Tree, checks_directory};
 
@@ -40,11 +41,13 @@ impl Runner {
         let mut taken = try_all();
         if matches!(taken, Ok(None)) {
             say(WAITS_FOR_TURN);
+            let earlier = self.set_phase(Some(Phase::WaitingToCheck));
             excused(|| {
                 while matches!(taken, Ok(None)) && !self.process.pause(POLL) {
                     taken = try_all();
                 }
             });
+            self.set_phase(earlier);
         }
         match taken {
             Ok(None) => Err(STOPPED),

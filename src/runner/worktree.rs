@@ -7,6 +7,7 @@ use super::script::{ScriptCheck, ScriptTree, line_of};
 use super::{FAILED, Runner, STOPPED, say};
 use crate::domain::grounds::CommandEnd;
 use crate::domain::obstacles::first_program;
+use crate::domain::work::phase::Phase;
 use crate::environment::redirects;
 use crate::process::{End, TaskCommand};
 use crate::worktree::{EXIT_NO_SPACE, Role, Tree, WorktreeError};
@@ -72,7 +73,9 @@ impl Runner {
         };
         // A merge prepares the tree for each of its checks.
         if tree.record.candidate.is_none() {
+            self.set_phase(Some(Phase::Preparing));
             self.prepare_tree(&mut tree, &wanted, until).map_err(|why| why.end(&mut tree))?;
+            self.set_phase(None);
         }
         if self.process.is_stopped() { Err(STOPPED) } else { Ok(Some((tree, wanted))) }
     }

@@ -1,11 +1,9 @@
 //! What running tasks are doing.
 
-use std::collections::HashMap;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use leasehold::Queue;
 use leasehold::client::last_output;
 use leasehold::domain::agent::said;
 use leasehold::domain::why::{Finding, Short};
@@ -30,25 +28,6 @@ pub(crate) fn attempt_dir(
 /// The last line of the latest attempt, if it ran on this machine.
 pub(crate) fn last_line(slots: &[PathBuf], task: &Run) -> Option<String> {
     shown(&last_output(slots, task)?)
-}
-
-/// The last lines of running tasks, by their ids. Those of other hosts come from the store.
-pub(crate) async fn last_lines(
-    queue: &Queue,
-    slots: &[PathBuf],
-    tasks: impl IntoIterator<Item = &Run>,
-) -> HashMap<String, String> {
-    let (mut lines, mut others) = (HashMap::new(), Vec::new());
-    for task in tasks {
-        match last_line(slots, task) {
-            Some(line) => drop(lines.insert(task.id.clone(), line)),
-            None => others.push(task),
-        }
-    }
-    // A list is useful without them.
-    let stored = queue.stored_last_lines(&others).await.unwrap_or_default();
-    lines.extend(stored.into_iter().filter_map(|(id, line)| Some((id, shown(&line)?))));
-    lines
 }
 
 fn shown(output: &str) -> Option<String> {

@@ -2,15 +2,12 @@
 
 use std::collections::HashMap;
 
-use leasehold::client::{
-    LinkedTask, MOST_COUNTED, Overview, TaskGroup, TaskSummary, WorkReason, WorkSummary,
-};
+use leasehold::client::{LinkedTask, MOST_COUNTED, TaskSummary, WorkSummary};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::json::Value;
 use leasehold::domain::notation::size_in_words;
 use leasehold::domain::schedule::ScheduledTask;
 use leasehold::domain::status::Status;
-use leasehold::domain::submitter::user_of;
 use leasehold::domain::words::short_id;
 use leasehold::report::phrases::described;
 pub(crate) use leasehold::report::phrases::{attention_of, command_of, outcome_of};
@@ -42,23 +39,6 @@ impl Labels {
         self.0.get(&task.id).cloned().unwrap_or_default()
     }
 
-    /// The prefix of the id that names the task.
-    pub(crate) fn id(&self, task: &Run) -> String {
-        self.0.get(&task.id).map_or(&task.id, |summary| &summary.short_id).clone()
-    }
-
-    /// How long all attempts have run, in seconds.
-    pub(crate) fn duration(&self, task: &Run) -> Option<f64> {
-        self.0.get(&task.id)?.usage.total_seconds
-    }
-
-    /// `train`, or `train (ada)` for a task of another submitter. The host would not fit into a narrow column.
-    pub(crate) fn name_with_submitter(&self, task: &Run) -> String {
-        let TaskSummary { name, submitter, is_foreign, .. } = self.summary(task);
-        let submitter = submitter.filter(|_| is_foreign).map(|it| format!("({})", user_of(&it)));
-        name.into_iter().chain(submitter).collect::<Vec<_>>().join(" ")
-    }
-
     pub(crate) fn name(&self, task: &Run) -> Option<&str> {
         self.0.get(&task.id)?.name.as_deref()
     }
@@ -71,6 +51,15 @@ pub(crate) fn purpose_of(task: &Run, summary: &TaskSummary) -> String {
         .title
         .as_ref()
         .map_or_else(|| command_of(task), |title| format!("{}{turn} {title}", task.action_kind))
+}
+
+/// The same without the agent.
+pub(crate) fn title_of(task: &Run, summary: &TaskSummary) -> String {
+    match &summary.title {
+        Some(title) if summary.is_later_turn => format!("↳ {title}"),
+        Some(title) => title.clone(),
+        None => command_of(task),
+    }
 }
 
 /// How long the latest attempt has run, in seconds.
@@ -100,26 +89,6 @@ pub(crate) fn number(count: usize) -> String {
 pub(crate) fn omitted(count: usize, shown: usize) -> Option<String> {
     let plus = if count >= MOST_COUNTED as usize { "+" } else { "" };
     (count > shown).then(|| format!("{}{plus}", count - shown))
-}
-
-/// How many tasks of the group `waiting` an overview leaves out.
-pub(crate) fn omitted_waiting(seen: &Overview) -> Option<String> {
-    omitted(seen.waiting_count, seen.waiting.iter().map(|waiting| waiting.count).sum())
-}
-
-/// How many tasks of the groups `ended` and `failed` an overview leaves out.
-pub(crate) fn omitted_ended(seen: &Overview, labels: &Labels) -> [(TaskGroup, Option<String>); 2] {
-    let since = SystemClock.now() - TaskGroup::WINDOW;
-    let recent = || seen.ended.iter().filter(|task| task.updated_at >= Some(since));
-    let failed = recent().filter(|task| {
-        has_failed(task)
-            && !labels.summary(task).is_retried
-            && labels.work(task).reason != WorkReason::Discarded
-    });
-    [
-        (TaskGroup::Ended, omitted(seen.ended_count, recent().count())),
-        (TaskGroup::Failed, omitted(seen.failed_count, failed.count())),
-    ]
 }
 
 pub(crate) fn has_failed(task: &Run) -> bool {

@@ -187,9 +187,9 @@ impl Stat {
 /// The worktrees of the tasks of a list, by their ids. A list without any costs no query.
 pub(crate) async fn worktrees_of(
     queue: &Queue,
-    tasks: &[Run],
+    tasks: impl IntoIterator<Item = &Run>,
 ) -> Result<HashMap<String, Worktree>, Error> {
-    let tasks = tasks.iter().filter(|task| task.execution_target.as_deref() == Some(TARGET));
+    let tasks = tasks.into_iter().filter(|task| task.execution_target.as_deref() == Some(TARGET));
     let ids: Vec<String> = tasks.map(|task| task.id.clone()).collect();
     if ids.is_empty() { Ok(HashMap::new()) } else { queue.located_worktrees(ids).await }
 }

@@ -13,11 +13,10 @@ use tracing::{debug, warn};
 
 use crate::actors::services::Services;
 use crate::actors::state::State;
-use crate::client::last_output_in;
+use crate::client::progress::Progress as AttemptProgress;
 use crate::config::host_name;
 use crate::domain::erased::Sort;
 use crate::domain::excerpt;
-use crate::domain::harmless::last_line;
 use crate::domain::run::Attempt;
 use crate::guardian::{AttemptDir, LogPlace, LogStream};
 use crate::off_thread::off_thread;
@@ -232,7 +231,7 @@ fn read_chunk(
         return None;
     }
     let agent = dir.agent();
-    let line = last_output_in(dir, agent).as_deref().and_then(last_line).unwrap_or_default();
+    let line = AttemptProgress::of(dir, agent).words.unwrap_or_default();
     let [stdout_end, stderr_end] = read.end.offsets().map(signed);
     let chunk = OutputChunk {
         task_id: attempt.task_id.clone(),

@@ -13,8 +13,6 @@ use crate::cli::link::messages::Ask;
 pub(crate) const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[?7l";
 pub(crate) const LEAVE: &str = "\u{1b}[?7h\u{1b}[?25h\u{1b}[?1049l";
 const DEFAULT_SIZE: (usize, usize) = (80, 24);
-/// A heading, one line, and the count of the others.
-const MIN_PARAGRAPH: usize = 3;
 
 /// Puts the terminal into a mode that reads single keys without an echo, and restores the earlier mode when dropped.
 pub(crate) struct Keys(Option<Termios>);
@@ -68,6 +66,12 @@ impl Screen {
         is_foreground && !text::is_dumb_terminal()
     }
 
+    /// How many lines fit above the footer.
+    pub(crate) fn lines() -> usize {
+        let (_, height) = size();
+        height - 1
+    }
+
     pub(crate) fn enter() -> Screen {
         let keys = Keys::silence();
         // On a box, the laptop reads the keys. If this request fails, Ctrl-C still works.
@@ -83,13 +87,12 @@ impl Screen {
 
     /// Overwrites only the rows that have changed, so that nothing flickers.
     pub(crate) fn draw(&mut self, text: &str, footer: &str) {
-        let size = termios::tcgetwinsize(stdout()).ok().filter(|it| it.ws_col > 0 && it.ws_row > 0);
-        let (width, height) = size.map_or(DEFAULT_SIZE, |it| (it.ws_col.into(), it.ws_row.into()));
+        let (width, height) = size();
         if std::mem::replace(&mut self.size, (width, height)) != self.size {
             self.rows.clear();
         }
-        let lines = fitted(text, height - 1).into_iter().chain([footer.to_owned()]);
-        let rows: Vec<String> = lines.map(|line| row(&line, width)).collect();
+        let lines = text.lines().chain(std::iter::repeat("")).take(height - 1).chain([footer]);
+        let rows: Vec<String> = lines.map(|line| row(line, width)).collect();
         let changed = rows.iter().enumerate().filter(|(at, row)| self.rows.get(*at) != Some(row));
         let _ = out::write(
             &changed.map(|(at, row)| format!("\u{1b}[{};1H{row}", at + 1)).collect::<String>(),
@@ -104,25 +107,10 @@ impl Drop for Screen {
     }
 }
 
-/// Exactly `height` lines. The longest paragraphs are shortened, since the warnings are at the end.
-fn fitted(text: &str, height: usize) -> Vec<String> {
-    let paragraphs: Vec<Vec<&str>> = text.split("\n\n").map(|it| it.lines().collect()).collect();
-    let mut sizes: Vec<usize> = paragraphs.iter().map(Vec::len).collect();
-    let is_too_long = |sizes: &[usize]| sizes.iter().sum::<usize>() + sizes.len() > height + 1;
-    while is_too_long(&sizes)
-        && let Some(longest) = sizes.iter_mut().max().filter(|size| **size > MIN_PARAGRAPH)
-    {
-        *longest -= 1;
-    }
-    let mut lines = Vec::new();
-    for (paragraph, size) in paragraphs.iter().zip(&sizes) {
-        let shown = if *size < paragraph.len() { size - 1 } else { *size };
-        lines.extend(paragraph[..shown].iter().map(ToString::to_string));
-        lines.extend((shown < *size).then(|| format!("… {} more lines", paragraph.len() - shown)));
-        lines.extend((!is_too_long(&sizes)).then(String::new));
-    }
-    lines.resize(height, String::new());
-    lines
+/// The columns and the lines of the terminal.
+fn size() -> (usize, usize) {
+    let size = termios::tcgetwinsize(stdout()).ok().filter(|it| it.ws_col > 0 && it.ws_row > 0);
+    size.map_or(DEFAULT_SIZE, |it| (it.ws_col.into(), it.ws_row.into()))
 }
 
 /// A line that fills a row: it is cut, or erases the rest. Its only escape sequences are colours.
@@ -148,15 +136,6 @@ fn row(line: &str, width: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_short_screen_keeps_the_warning() {
-        let text = "sum\n\nRUNNING\na\nb\nc\nd\ne\n\nwarning\n";
-        assert_eq!(fitted(text, 10).join("\n"), text.trim_end());
-        assert_eq!(fitted(text, 8).join("|"), "sum||RUNNING|a|b|… 3 more lines||warning");
-        assert_eq!(fitted(text, 5).join("|"), "sum|RUNNING|a|… 4 more lines|warning");
-        assert!(fitted(text, 0).is_empty());
-    }
 
     #[test]
     fn colours_take_no_columns() {

@@ -42,6 +42,15 @@ pub(crate) fn width() -> Option<usize> {
     columns.or_else(terminal)
 }
 
+/// The lines of the terminal. A file or a pipe has no height, unless LINES is set.
+pub(crate) fn height() -> Option<usize> {
+    let terminal = || {
+        let size = rustix::termios::tcgetwinsize(stdout()).ok()?;
+        Some(usize::from(size.ws_row)).filter(|lines| *lines > 0)
+    };
+    terminal().or_else(|| variable("LINES")?.into_string().ok()?.parse().ok())
+}
+
 /// The colours of the basic palette, which every terminal theme makes readable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Colour {

@@ -232,7 +232,7 @@ impl Opening<'_> {
 }
 
 /// The agent of a task whose worker has recorded no format.
-pub(super) fn named_agent(task: &Run) -> Option<&'static Agent> {
+pub(crate) fn named_agent(task: &Run) -> Option<&'static Agent> {
     Agent::of_task(&task.action_kind, task.action_args.value().as_object()?)
 }
 

@@ -40,6 +40,9 @@ pub struct Batch {
     pub ended_at: Option<f64>,
     /// An estimate of the time until its end. There is none unless some tasks have ended and others are running.
     pub seconds_left: Option<f64>,
+    /// Whether its ended tasks are prompts. Those differ too much for an estimate that people can rely on.
+    #[serde(skip)]
+    pub(crate) has_prompts: bool,
     /// How many of its pieces of work have each state, without removed ones. [`Queue::tally_work`](crate::Queue::tally_work) sets it
     /// for a batch of coding agents or worktrees.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -214,7 +217,8 @@ impl Batch {
         }
         parts.extend(self.is_halted.then(|| "halted".to_owned()));
         parts.extend(self.is_paused.then(|| "paused".to_owned()));
-        let left = self.seconds_left.map(|seconds| length_in_words(seconds.max(1.0)));
+        let left = self.seconds_left.filter(|_| !self.has_prompts);
+        let left = left.map(|seconds| length_in_words(seconds.max(1.0)));
         parts.extend(left.map(|left| format!("about {left} left")));
         parts.join(" · ")
     }

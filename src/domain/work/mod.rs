@@ -8,6 +8,7 @@
 //! | What do I type next? | [`advice`] |
 //! | What do its tests prove? | [`evidence`] |
 //! | Why has it not started? | [`order`] |
+//! | What is it doing? | [`phase`] |
 //! | Why was it paid again? | [`payment`] |
 //! | Why does it count as taken? | [`taken`] |
 //! | What do scripts get? | [`released`] |
@@ -18,6 +19,7 @@ pub(crate) mod facts;
 pub(crate) mod ids;
 pub(crate) mod order;
 pub(crate) mod payment;
+pub(crate) mod phase;
 pub(crate) mod released;
 pub(crate) mod state;
 pub(crate) mod taken;

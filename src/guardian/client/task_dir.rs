@@ -16,6 +16,7 @@ use crate::domain::diagnosis::CheckProgress;
 use crate::domain::grounds::{StartFault, Unmet};
 use crate::domain::json::Map;
 use crate::domain::run::Attempt;
+use crate::domain::work::phase::Phase;
 use crate::process::{damage, disk};
 
 /// The variable that names the directory to the processes of the task.
@@ -37,6 +38,8 @@ const FINDINGS: &str = ".leasehold-findings.json";
 const UNCHECKED: &str = ".leasehold-unchecked.json";
 /// How the task's check failed after its last attempt.
 const FAILED_CHECK: &str = ".leasehold-failed-check.json";
+/// What the runner is doing, with the number of its attempt.
+const PHASE: &str = ".leasehold-phase.json";
 /// Exists while the runner waits for other checks, or repeats one without output.
 const EXCUSED: &str = ".leasehold-excused";
 /// Exists if the task has queued others. They may need its directory, even an empty one.
@@ -44,7 +47,7 @@ const CHILDREN: &str = ".leasehold-children";
 /// The directory with a file for each wait of the task.
 pub(super) const WAITS: &str = ".leasehold-waits";
 /// The files that are of no use after the task has ended.
-const NOTES: [&str; 6] = [WISH, SESSION, LEFTOVERS, FINDINGS, UNCHECKED, FAILED_CHECK];
+const NOTES: [&str; 7] = [WISH, SESSION, LEFTOVERS, FINDINGS, UNCHECKED, FAILED_CHECK, PHASE];
 
 /// The directory of a task, `<state directory>/tasks/<store id>/<task id>/`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -182,6 +185,21 @@ impl TaskDir {
         let file = self.0.join(EXCUSED);
         // A failure only changes when a silent task is stopped.
         let _ = if is_excused { fs::write(file, "") } else { fs::remove_file(file) };
+    }
+
+    pub(crate) fn note_phase(&self, attempt: i32, phase: Option<&Phase>) -> io::Result<()> {
+        let path = self.0.join(PHASE);
+        match phase {
+            Some(phase) => fs::write(path, serde_json::to_vec(&(attempt, phase))?),
+            None => disk::found(fs::remove_file(path)).map(drop),
+        }
+    }
+
+    /// A runner that was killed leaves its note behind, so the note must be of this attempt.
+    pub(super) fn phase(&self, attempt: i64) -> Option<Phase> {
+        let note = fs::read(self.0.join(PHASE)).ok()?;
+        let (noted_in, phase): (i64, Phase) = serde_json::from_slice(&note).ok()?;
+        (noted_in == attempt).then_some(phase)
     }
 
     pub(crate) fn note_findings(&self, findings: &Findings) -> io::Result<()> {

@@ -9,6 +9,7 @@ use leasehold::client::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup};
 use leasehold::domain::nearest::nearest;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::short_id;
+use leasehold::internal::doings;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use leasehold::types::SubmitterFilter;
@@ -22,7 +23,6 @@ use crate::server::Web;
 use crate::server::answers::{Schedule, Task, Time};
 use crate::server::problem::Problem;
 use crate::view::harmless::harmless;
-use crate::view::outputs::last_lines;
 use crate::view::tasks::command_of_schedule;
 use crate::view::times::{length, now, time_of_schedule};
 
@@ -173,7 +173,7 @@ async fn task_list(
     let run =
         |task: &Task| Run { id: task.id.clone(), lease_attempts: task.attempts, ..Run::default() };
     let running: Vec<Run> = page.tasks.iter().filter(|task| task.is_running()).map(run).collect();
-    let lines = last_lines(&web.queue, &slots, &running).await;
+    let lines = doings(&web.queue, &slots, &Vec::from_iter(&running)).await?;
     let last = |task: &Task| lines.get(&task.id).or(task.left.as_ref()).cloned();
     let ended = page.tasks.iter().filter(|task| task.is_over()).map(|task| task.id.clone());
     let no_retry = web.retry_refusals(&web.queue.tasks_by_id(ended.collect()).await?).await;

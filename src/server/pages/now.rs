@@ -1,19 +1,18 @@
-//! Running, waiting and recently ended tasks, and whether anything needs attention.
+//! What needs attention, and what is running, waiting or has ended.
+
+use std::collections::HashMap;
 
 use actix_web::web::Data;
 use actix_web::{HttpRequest, HttpResponse};
 use jiff::tz::TimeZone;
-use leasehold::client::{
-    BatchOverview, BatchState, MOST_COUNTED, Overview, TaskFilter, TaskGroup, Waiting,
-};
+use leasehold::client::{BatchState, MOST_COUNTED, TaskFilter, TaskGroup};
 use leasehold::domain::limit::used;
 use leasehold::domain::missed::MissedRuns;
 use leasehold::domain::pause::Pause;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, TASK};
-use leasehold::internal::Sort;
-use leasehold::internal::of_limits;
+use leasehold::internal::{Board, BoardCounts, BoardList, BoardRow, Sort, board, of_limits};
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use maud::{Markup, html};
@@ -25,16 +24,16 @@ use super::{
 use crate::server::Web;
 use crate::server::answers::{Limit, Task};
 use crate::server::problem::{Problem, without_advice};
-use crate::view::harmless::harmless;
-use crate::view::outputs::{last_line, last_lines};
+use crate::view::harmless::{cut, harmless};
+use crate::view::outputs::last_line;
 use crate::view::reasons::{LockLooks, needs_of, reasons};
-use crate::view::tasks::{Labels, command_of, number, omitted, omitted_ended, omitted_waiting};
+use crate::view::tasks::{number, omitted, purpose_of, title_of};
 use crate::view::times::{now, short_time};
 use crate::view::worktrees::{left_by, worktrees_of};
 
-/// How many running and ended tasks are shown.
-const MOST_RUNNING: usize = 30;
-const MOST_ENDED: u32 = 6;
+/// How many unfinished tasks, and how many ended ones, a section shows.
+const MAX_ROWS: usize = 30;
+const MAX_ENDED: usize = 6;
 /// How many tasks of a group are named, and how much of each name.
 const MOST_NAMED: usize = 3;
 const LONGEST: usize = 60;
@@ -60,60 +59,51 @@ struct Reason {
 }
 
 async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Problem> {
-    let all = web.impatient().overview_with_batches(MOST_ENDED).await?;
-    let seen = &all.tasks;
+    let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
+    let mut board = board(&web.impatient(), &slots, MAX_ROWS).await?;
+    board.needs_you.rows.truncate(MAX_ENDED);
+    board.ended.rows.truncate(MAX_ENDED);
     let limits = web.limits().await?;
     let paused = web.queue.pauses().await?;
-    let running = &seen.running[..seen.running.len().min(MOST_RUNNING)];
-    let interrupted = &seen.interrupted[..seen.interrupted.len().min(MOST_RUNNING)];
-    let labels = Labels::of(
-        &web.impatient(),
-        running
-            .iter()
-            .chain(interrupted)
-            .chain(&seen.ended)
-            .chain(seen.waiting.iter().map(|waiting| &waiting.first)),
-    )
-    .await?;
-    let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
-    let worktrees = worktrees_of(&web.queue, &seen.ended).await?;
     let missed = web.queue.missed_runs(now() - TaskGroup::WINDOW).await?;
-    let mut lines = last_lines(&web.queue, &slots, running).await;
-    for task in &seen.ended {
-        if let Some(answer) = web.queue.agent_result(&task.id).await?.answer {
-            lines.insert(task.id.clone(), masked(&report::excerpt(&answer, false)));
-        }
+    let over = board.needs_you.rows.iter().chain(&board.ended.rows);
+    let over = Vec::from_iter(over.map(|row| row.task.clone()));
+    let worktrees = worktrees_of(&web.queue, &over).await?;
+    let mut lines = HashMap::new();
+    for task in &over {
+        let answer = web.queue.agent_result(&task.id).await?.answer;
+        let answer = answer.map(|answer| masked(&report::excerpt(&answer, false)));
+        lines.insert(&task.id, answer.or_else(|| last_line(&slots, task)));
     }
-    let no_retry = web.retry_refusals(&seen.ended).await;
-    let shown = |task: &Run| {
-        let last = lines.get(&task.id).cloned().or_else(|| last_line(&slots, task));
-        let change = worktrees.get(&task.id).and_then(|tree| left_by(task, tree));
-        row(
-            &Task::of(task, labels.summary(task), labels.work(task), None)
-                .with_worktree(task, worktrees.get(&task.id)),
-            last.as_deref(),
-            change,
-            no_retry.get(&task.id),
-            reader,
-        )
+    let no_retry = web.retry_refusals(&over).await;
+    let shown = |it: &BoardRow| {
+        let tree = worktrees.get(&it.task.id);
+        let mut task = Task::of(&it.task, it.summary.clone(), it.work.clone(), None);
+        task.purpose = purpose_of(&it.turn, &it.summary);
+        let last = it.doing.as_deref().or_else(|| lines.get(&it.task.id)?.as_deref());
+        let change = tree.and_then(|tree| left_by(&it.task, tree));
+        row(&task.with_worktree(&it.task, tree), last, change, no_retry.get(&it.task.id), reader)
     };
-    let groups = groups(web, seen, &limits, &labels);
+    let card = |list: &BoardList, url: &str| {
+        html! {
+            div.card { @for row in &list.rows { (shown(row)) } }
+            (more(url, omitted(list.total, list.rows.len())))
+        }
+    };
+    let groups = groups(web, &board.waiting.rows, &limits);
     let attention = web.attention.count(&web.queue, is_refresh).await?;
     let warned = web.queue.count(&TaskFilter::Group(TaskGroup::Attention), MOST_COUNTED).await?;
-    let [(_, omitted_ended), _] = omitted_ended(seen, &labels);
     let plots = web.day.plots(&web.queue).await?;
     let last = |values: &[f64]| values.last().copied().unwrap_or(0.0);
     let (ended, waited) = (last(&plots.ended), last(&plots.waited));
-    let is_new = seen.running.is_empty()
-        && interrupted.is_empty()
-        && seen.waiting.is_empty()
-        && all.batches.is_empty()
-        && seen.ended.is_empty();
+    let Board { counts, needs_you, running, interrupted, waiting: queued, .. } = &board;
+    let lists = [needs_you, running, interrupted, queued, &board.ended];
+    let is_new = lists.iter().all(|list| list.total == 0) && board.batches.is_empty();
     Ok(html! {
         div.head {
             div data-part="head" data-settling[attention.is_reused] {
-                h1 { (headline(&all)) }
-                p.soft { (needs(&all, attention.value, &limits, &groups, &missed, &paused)) }
+                h1 { (headline(counts)) }
+                p.soft { (needs(&board, attention.value, &limits, &groups, &missed, &paused)) }
             }
             (pauses::form(&paused, reader))
         }
@@ -124,6 +114,53 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
                 pre { code { "leasehold add -- ./train.sh --epochs 3" } }
             }
         } @else {
+            @if !needs_you.rows.is_empty() {
+                section data-part="problems" {
+                    h2 { "Needs you " span {
+                        "newest first"
+                        @for (group, count, words) in [
+                            (TaskGroup::Failed, counts.failed, "failed without a retry"),
+                            (TaskGroup::Attention, warned, "with a warning"),
+                        ] {
+                            @if count > 0 { " · " a href=(group_url(group)) { (number(count)) " " (words) } }
+                        }
+                    } }
+                    (card(needs_you, report::PATH))
+                }
+            }
+            @if !running.rows.is_empty() {
+                section data-part="running" {
+                    h2 { "Running " span { (counted(running.total, "task")) " on " (counted(board.workers.len(), "worker")) } }
+                    (card(running, &group_url(TaskGroup::Running)))
+                }
+            }
+            @if !interrupted.rows.is_empty() {
+                section data-part="interrupted" {
+                    h2 { "Interrupted " span { (counted(interrupted.total, "task")) } }
+                    (card(interrupted, &group_url(TaskGroup::Interrupted)))
+                }
+            }
+            @if !groups.is_empty() {
+                section data-part="waiting" {
+                    h2 { "Waiting " span { (counted(queued.total, "task")) ", grouped by reason" (in_batches(counts.waiting.saturating_sub(queued.total))) } }
+                    div.card { @for group in &groups { (waiting(group, reader)) } }
+                    (more(&group_url(TaskGroup::Waiting), omitted(queued.total, groups.iter().map(|group| group.count).sum())))
+                }
+            }
+            @if !board.batches.is_empty() {
+                section data-part="batches" {
+                    h2 { "Batches" }
+                    div.card { @for state in &board.batches { (batch(web, state, &limits)) } }
+                    @if board.has_more_batches { p.more { a href="/batches" { "All batches" } } }
+                }
+            }
+            @if !board.ended.rows.is_empty() {
+                section data-part="ended" {
+                    h2 { "Ended" }
+                    (card(&board.ended, &group_url(TaskGroup::Ended)))
+                    @if board.ended.total == board.ended.rows.len() { p.more { a href="/tasks" { "All tasks" } } }
+                }
+            }
             section.day data-part="day" {
                 div.card {
                     p { span { "Tasks ended per hour" } strong.num { (ended.round()) " in the last hour" } }
@@ -132,50 +169,6 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
                 div.card {
                     p { span { "Median time in the queue" } strong.num { (length(waited)) " in the last hour" } }
                     (plot::area(&plots.waited, "wait", &format!("median time in the queue in the last day, {} in the last hour", length(waited))))
-                }
-            }
-            @if !all.batches.is_empty() {
-                section data-part="batches" {
-                    h2 { "Batches" }
-                    div.card { @for state in &all.batches { (batch(web, state, &limits)) } }
-                    @if all.has_more_batches { p.more { a href="/batches" { "All batches" } } }
-                }
-            }
-            @if !running.is_empty() {
-                section data-part="running" {
-                    h2 { "Running " span { (counted(seen.running.len(), "task")) " on " (counted(seen.workers.len(), "worker")) (in_batches(all.running_count.saturating_sub(seen.running.len()))) } }
-                    div.card { @for task in running { (shown(task)) } }
-                    (more(TaskGroup::Running, omitted(seen.running.len(), running.len())))
-                }
-            }
-            @if !interrupted.is_empty() {
-                section data-part="interrupted" {
-                    h2 { "Interrupted " span { (counted(seen.interrupted.len(), "task")) } }
-                    div.card { @for task in interrupted { (shown(task)) } }
-                    (more(TaskGroup::Interrupted, omitted(seen.interrupted.len(), interrupted.len())))
-                }
-            }
-            @if !groups.is_empty() {
-                section data-part="waiting" {
-                    h2 { "Waiting " span { (counted(seen.waiting_count, "task")) ", grouped by reason" (in_batches(all.waiting_count.saturating_sub(seen.waiting_count))) } }
-                    div.card { @for group in &groups { (waiting(group, reader)) } }
-                    (more(TaskGroup::Waiting, omitted_waiting(seen)))
-                }
-            }
-            @if !seen.ended.is_empty() {
-                section data-part="ended" {
-                    h2 { "Ended " span {
-                        "newest first"
-                        @for (group, count, words) in [
-                            (TaskGroup::Failed, all.plain_failed_count, "failed without a retry"),
-                            (TaskGroup::Attention, warned, "with a warning"),
-                        ] {
-                            @if count > 0 { " · " a href=(group_url(group)) { (number(count)) " " (words) } }
-                        }
-                    } }
-                    div.card { @for task in &seen.ended { (shown(task)) } }
-                    @if omitted_ended.is_some() { (more(TaskGroup::Ended, omitted_ended)) }
-                    @else { p.more { a href="/tasks" { "All tasks" } } }
                 }
             }
         }
@@ -191,61 +184,59 @@ fn batch(web: &Web, state: &BatchState, limits: &[Limit]) -> Markup {
     let reason = waiting.map(|waiting| {
         let locks = LockLooks::new(web.locks.clone()).of(&needs_of(&waiting.first));
         let found = [waiting.found.clone(), locks].concat();
-        let reason = reasons(None, [&waiting.first], vec![found.clone()]).pop().flatten();
-        group(waiting, &found, &masked(&reason.unwrap_or_default()), limits).reason
+        group(&waiting.first, &found, limits).reason
     });
     batches::line(&state.batch, reason.as_deref())
 }
 
 /// The link to the tasks that a section leaves out.
-fn more(group: TaskGroup, count: Option<String>) -> Markup {
-    html! { @if let Some(count) = count { p.more { a href=(group_url(group)) { "and " (count) " more" } } } }
+fn more(url: &str, count: Option<String>) -> Markup {
+    html! { @if let Some(count) = count { p.more { a href=(url) { "and " (count) " more" } } } }
 }
 
-/// Each count links to the tasks that it counts.
-fn headline(all: &BatchOverview) -> Markup {
-    let seen = &all.tasks;
+/// Each count links to what it counts.
+fn headline(counts: &BoardCounts) -> Markup {
+    let is_idle = counts.running + counts.interrupted + counts.waiting == 0;
     let counts = [
-        (TaskGroup::Running, all.running_count, "running"),
-        (TaskGroup::Interrupted, seen.interrupted.len(), "interrupted"),
-        (TaskGroup::Waiting, all.waiting_count, "waiting"),
-        (TaskGroup::Ended, all.ended_count, "ended in 24 h"),
+        (group_url(TaskGroup::Running), counts.running, "running"),
+        (group_url(TaskGroup::Interrupted), counts.interrupted, "interrupted"),
+        (group_url(TaskGroup::Waiting), counts.waiting, "waiting"),
+        (report::PATH.into(), counts.ready, "ready"),
+        (group_url(TaskGroup::Ended), counts.ended, "ended in 24 h"),
     ];
-    let is_idle = all.running_count + seen.interrupted.len() + all.waiting_count == 0;
     let counts = counts.into_iter().filter(|(_, count, _)| *count > 0);
     html! {
         @if is_idle { "No tasks running or waiting" }
-        @for (index, (group, count, words)) in counts.enumerate() {
+        @for (index, (url, count, words)) in counts.enumerate() {
             @if is_idle || index > 0 { ", " }
-            a href=(group_url(group)) { (number(count)) " " (words) }
+            a href=(url) { (number(count)) " " (words) }
         }
     }
 }
 
 /// The answer to the only question at two in the morning.
 fn needs(
-    all: &BatchOverview,
+    board: &Board,
     attention: Option<usize>,
     limits: &[Limit],
     groups: &[Reason],
     missed: &[MissedRuns],
     paused: &[Pause],
 ) -> Markup {
-    let seen = &all.tasks;
     let mut needs: Vec<String> = Vec::new();
-    if seen.workers.is_empty() && all.waiting_count + seen.interrupted.len() > 0 {
+    if board.workers.is_empty() && board.counts.waiting + board.counts.interrupted > 0 {
         needs.push("No worker is running, so no task can start.".into());
     }
     needs.extend(
         paused.iter().map(|pause| format!("Resume {} to let its tasks start.", pause.scope)),
     );
-    for worker in &seen.workers {
+    for worker in &board.workers {
         needs.extend(
             worker.trouble.iter().map(|trouble| format!("A worker cannot start tasks: {trouble}.")),
         );
     }
     let stays_closed = |limit: &&Limit| limit.reason.is_some() && limit.opens_at.is_none();
-    for limit in limits.iter().filter(stays_closed).filter(|_| all.waiting_count > 0) {
+    for limit in limits.iter().filter(stays_closed).filter(|_| board.counts.waiting > 0) {
         needs.push(format!("The limit {} is closed until you open it.", limit.name));
     }
     let opening = |group: &&Reason| {
@@ -273,19 +264,22 @@ fn needs(
     }
 }
 
-fn groups(web: &Web, seen: &Overview, limits: &[Limit], labels: &Labels) -> Vec<Reason> {
+fn groups(web: &Web, rows: &[BoardRow], limits: &[Limit]) -> Vec<Reason> {
     let mut looks = LockLooks::new(web.locks.clone());
-    let mut found =
-        |waiting: &Waiting| [waiting.found.clone(), looks.of(&needs_of(&waiting.first))].concat();
-    let found: Vec<Vec<Finding>> = seen.waiting.iter().map(&mut found).collect();
-    let firsts = seen.waiting.iter().map(|waiting| &waiting.first);
-    let reasons = reasons(None, firsts, found.clone());
     let mut groups: Vec<Reason> = Vec::new();
-    for ((waiting, found), reason) in seen.waiting.iter().zip(&found).zip(reasons) {
-        let mut group = group(waiting, found, &masked(&reason.unwrap_or_default()), limits);
-        let task = &waiting.first;
-        let name = labels.name(task).map_or_else(|| command_of(task), str::to_owned);
-        group.some.push((task.id.clone(), name.chars().take(LONGEST).collect()));
+    for row in rows {
+        let found = [row.found.clone(), looks.of(&needs_of(&row.task))].concat();
+        let mut group = Reason { count: row.count, ..group(&row.task, &found, limits) };
+        if row.task.is_merge() && group.limit.is_none() {
+            group.reason = row.work.message.clone();
+            group.detail.clear();
+        }
+        let name = match (&row.summary.name, &row.summary.title) {
+            (Some(name), Some(title)) => format!("{name} {title}"),
+            (Some(name), None) => name.clone(),
+            (None, _) => title_of(&row.turn, &row.summary),
+        };
+        group.some.push((row.turn.id.clone(), cut(&name, LONGEST)));
         match groups.iter_mut().find(|other| other.reason == group.reason) {
             Some(same) => {
                 same.count += group.count;
@@ -298,28 +292,31 @@ fn groups(web: &Web, seen: &Overview, limits: &[Limit], labels: &Labels) -> Vec<
     groups
 }
 
-fn group(waiting: &Waiting, found: &[Finding], reason: &str, limits: &[Limit]) -> Reason {
-    let needs = waiting.first.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
+/// Why one task is waiting.
+fn group(task: &Run, found: &[Finding], limits: &[Limit]) -> Reason {
+    let reason = reasons(None, [task], vec![found.to_vec()]).pop().flatten();
+    let reason = masked(&reason.unwrap_or_default());
+    let needs = task.required_capabilities.as_ref().map_or("", |needs| needs.0.as_str());
     let blocks = found.iter().find(|finding| finding.blocks);
     let what = blocks.map(|finding| masked(&without_advice(&finding.what))).unwrap_or_default();
     let of_limit = of_limits(used(needs), found).find(|(_, finding)| Some(*finding) == blocks);
-    let is_retried = waiting.first.state() == Some(Status::RetryWait);
+    let is_retried = task.state() == Some(Status::RetryWait);
     let (reason, detail) = match (of_limit, blocks) {
         (Some((name, _)), _) => (format!("waiting for the limit {name}"), what),
         // Places in the queue are all the same reason.
         (None, None) => ("waiting for a free worker slot".into(), String::new()),
         (None, Some(finding)) => match finding.short.at {
             _ if finding.check == TASK => (what, String::new()),
-            Some(_) if is_retried => (reason.to_owned(), String::new()),
+            Some(_) if is_retried => (reason, String::new()),
             Some(at) => (format!("waiting until {}", short_time(at)), String::new()),
-            None => (reason.to_owned(), what),
+            None => (reason, what),
         },
     };
     let is_closed = |name: &&str| {
         limits.iter().any(|limit| limit.name == **name && limit.is_closed && !limit.is_held())
     };
     Reason {
-        count: waiting.count,
+        count: 1,
         limit: of_limit.map(|(name, _)| name).filter(is_closed).map(str::to_owned),
         some: Vec::new(),
         reason,

@@ -224,7 +224,7 @@ pub(crate) use usage::attempts_of;
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub use warned::needing_attention;
 pub(crate) use work_items::{description_of, resumed_totals, turns_of, work_items};
-pub(crate) use work_turns::{StoredTurns, failed_work, recent_work, stored_turns};
+pub(crate) use work_turns::{StoredTurns, ended_work, failed_work, recent_work, stored_turns};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
     list_reports, read_clock,

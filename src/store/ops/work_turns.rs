@@ -8,6 +8,7 @@ use super::tasks::tasks_with_ids;
 use super::work_items::turns_of;
 use super::worktrees::worktrees_in;
 use crate::domain::erased::Sort;
+use crate::domain::merge::KIND;
 use crate::domain::status::Status;
 use crate::domain::work::evidence::TestEvidence;
 use crate::domain::work::facts::Role;
@@ -135,6 +136,27 @@ pub(crate) fn failed_work(since: f64, kinds: Vec<String>) -> impl Query<Output =
             .filter(dsl::execution_target.eq(TARGET).or(dsl::action_kind.eq_any(&kinds)))
             .filter(Condition(NOT_RETRIED))
             .filter(Condition(NOT_DISCARDED))
+            .load(conn)
+    })
+}
+
+/// Lists the ids of the merges, and of the tasks with a worktree or of these kinds, that have ended since this time.
+pub(crate) fn ended_work(
+    since: f64,
+    mut kinds: Vec<String>,
+    limit: u32,
+) -> impl Query<Output = Vec<String>> {
+    kinds.push(KIND.into());
+    query("find the ended work", move |conn| {
+        use schedule_runs::dsl;
+        dsl::schedule_runs
+            .select(dsl::id)
+            .filter(Condition(
+                "status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled') AND status NOT IN ('queued', 'running')",
+            ))
+            .filter(dsl::updated_at.ge(since))
+            .filter(dsl::execution_target.eq(TARGET).or(dsl::action_kind.eq_any(&kinds)))
+            .limit(limit.into())
             .load(conn)
     })
 }

@@ -1,9 +1,9 @@
 //! The batches of the overview.
 
-use leasehold::client::{BatchOverview, BatchState};
+use leasehold::client::BatchState;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
-use leasehold::internal::mark_of;
+use leasehold::internal::{Board, mark_of};
 use leasehold::process::machine_lock::LockDir;
 use leasehold::types::Batch;
 use unicode_width::UnicodeWidthStr;
@@ -14,30 +14,32 @@ use crate::view::harmless::harmless;
 use crate::view::reasons::reasons;
 use crate::view::times::now;
 
-const DEFAULT_WIDTH: usize = 120;
-
 /// One line for each batch. A note that does not fit goes below it.
-pub(super) fn section(seen: &BatchOverview, locks: Option<&LockDir>) -> String {
-    if seen.batches.is_empty() {
-        return String::new();
-    }
-    let width = text::width().unwrap_or(DEFAULT_WIDTH).saturating_sub(2);
-    let layout =
-        Layout::of(&seen.batches.iter().map(|state| &state.batch).collect::<Vec<_>>(), width);
-    let mut lines = format!("\n{}\n", paint("BATCHES", Colour::Dim));
-    for state in &seen.batches {
+pub(super) fn lines(board: &Board, locks: Option<&LockDir>, width: usize) -> Vec<String> {
+    let width = width.saturating_sub(2);
+    let layout = Layout::of(&Vec::from_iter(board.batches.iter().map(|state| &state.batch)), width);
+    let mut lines = Vec::new();
+    for state in &board.batches {
         let (mark, colour) = mark_of_batch(&state.batch);
-        lines += &format!("{} {}", paint(mark, colour), layout.line(&state.batch, paint));
-        if let Some(note) = note(state, locks) {
-            let plain = layout.line(&state.batch, |text, _| text.to_owned());
-            lines += &match format!("{plain} · {note}").width() <= width {
-                true => format!(" · {note}"),
-                false => format!("\n  {}", text::cut(&note, width)),
-            };
+        let line = format!("{} {}", paint(mark, colour), layout.line(&state.batch, paint));
+        let plain = layout.line(&state.batch, |text, _| text.to_owned());
+        match note(state, locks) {
+            Some(note) if format!("{plain} · {note}").width() <= width => {
+                lines.push(format!("{line} · {note}"));
+            }
+            Some(note) => lines.extend([line, format!("  {}", text::cut(&note, width))]),
+            None => lines.push(line),
         }
-        lines.push('\n');
     }
-    lines.extend(seen.has_more_batches.then_some("… and more: see `leasehold list --batches`\n"));
+    lines
+}
+
+/// The first of these lines, and one that points to the other batches.
+pub(super) fn within(mut lines: Vec<String>, has_more: bool, size: usize) -> Vec<String> {
+    if has_more || lines.len() > size {
+        lines.truncate(size.saturating_sub(1));
+        lines.push(paint("… more batches: see `leasehold list --batches`", Colour::Dim));
+    }
     lines
 }
 

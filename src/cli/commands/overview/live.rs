@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 use std::pin::pin;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use leasehold::client::Reconnecting;
 use leasehold::{Error, Queue};
@@ -12,6 +12,7 @@ use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
 use super::Overview;
+use super::room::Room;
 use crate::cli::args::store::StoreOption;
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::Failure;
@@ -23,7 +24,9 @@ use crate::cli::watch::report_outage;
 use crate::view::harmless::harmless;
 use crate::view::times::now;
 
-const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+/// The time between two reads of the store.
+const MIN_INTERVAL: Duration = Duration::from_secs(1);
+const MAX_INTERVAL: Duration = Duration::from_secs(5);
 /// How often the keys and the reader of a pipe are checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -45,14 +48,20 @@ pub(super) async fn watch(overview: &Overview, store: &StoreOption) -> Result<()
     };
     let refresh = async {
         let mut reader = queue.map(Reconnecting::new);
-        let render = |queue: Queue| async move { overview.render(&queue).await };
+        let render = |queue: Queue| async move {
+            let room = if has_screen { Room::Fill(Screen::lines()) } else { Room::Unlimited };
+            overview.render(&queue, room).await
+        };
         loop {
+            let began = Instant::now();
             let text = match &mut reader {
                 Some(reader) => reader.read(None, render, on_outage).await?,
                 None => overview.without_store(store)?,
             };
             latest.replace(Latest { text, time: text::time(now()), outage: None });
-            let _ = timeout(REFRESH_INTERVAL, resized.notified()).await;
+            // With much open work git is slow, and must leave time for the tasks.
+            let interval = (began.elapsed() * 2).clamp(MIN_INTERVAL, MAX_INTERVAL);
+            let _ = timeout(interval, resized.notified()).await;
             if reader.is_none() {
                 reader = overview.open(store).ok().flatten().map(Reconnecting::new);
             }

@@ -187,8 +187,11 @@ pub(super) fn described(conn: &mut AnyConn, row: BatchRow, now: f64) -> QueryRes
         recorded => recorded,
     };
     let positive = |number: Option<i32>| number.and_then(|number| u32::try_from(number).ok());
+    let estimate =
+        if is_paused { Estimate::default() } else { estimate(conn, &row.id, &counts, now)? };
     Ok(Batch {
-        seconds_left: if is_paused { None } else { time_left(conn, &row.id, &counts, now)? },
+        seconds_left: estimate.seconds_left,
+        has_prompts: estimate.has_prompts,
         is_paused,
         description: masked(&row.description),
         columns: serde_json::from_str(&row.column_names.0).unwrap_or_default(),
@@ -247,14 +250,15 @@ pub(super) fn slots_of(conn: &mut AnyConn, limit: &str) -> QueryResult<Option<i3
     Ok(slots.first::<Option<i32>>(conn).optional()?.flatten())
 }
 
-fn time_left(
-    conn: &mut AnyConn,
-    id: &str,
-    counts: &BatchCounts,
-    now: f64,
-) -> QueryResult<Option<f64>> {
+#[derive(Default)]
+struct Estimate {
+    seconds_left: Option<f64>,
+    has_prompts: bool,
+}
+
+fn estimate(conn: &mut AnyConn, id: &str, counts: &BatchCounts, now: f64) -> QueryResult<Estimate> {
     if counts.running == 0 || counts.completed + counts.failed == 0 {
-        return Ok(None);
+        return Ok(Estimate::default());
     }
     let mut last = |status: Status, limit: u32| {
         members::table
@@ -269,11 +273,14 @@ fn time_left(
     let sample = if counts.completed > 0 { Status::Completed } else { Status::Failed };
     let (ended, running) = (last(sample, ENDED_SAMPLE)?, last(Status::Running, RUNNING_SAMPLE)?);
     let starts = starts_of([&ended[..], &running[..]].concat()).run(conn)?;
-    let duration = |task: Run| Some(task.ended_at? - starts.get(&task.id)?);
-    let durations: Vec<f64> =
-        tasks_with_ids(ended).run(conn)?.into_iter().filter_map(duration).collect();
+    let ended = tasks_with_ids(ended).run(conn)?;
+    let duration = |task: &Run| Some(task.ended_at? - starts.get(&task.id)?);
+    let durations: Vec<f64> = ended.iter().filter_map(duration).collect();
     let elapsed: Vec<f64> = running.iter().filter_map(|id| Some(now - starts.get(id)?)).collect();
-    Ok(seconds_left(&durations, &elapsed, counts.waiting))
+    Ok(Estimate {
+        seconds_left: seconds_left(&durations, &elapsed, counts.waiting),
+        has_prompts: ended.iter().any(Run::has_prompt),
+    })
 }
 
 /// Reads the batch with this id. `now` is in Unix seconds.
