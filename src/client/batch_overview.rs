@@ -8,7 +8,7 @@ use crate::domain::capability::BATCHES;
 use crate::domain::erased::Sort;
 use crate::domain::limit::used;
 use crate::domain::status::Status;
-use crate::domain::why::Finding;
+use crate::domain::why::{Finding, TASK};
 use crate::domain::why::limits::of_limits;
 use crate::error::Error;
 use crate::store::Run;
@@ -158,15 +158,34 @@ impl Queue {
         }
         let tasks: Vec<Run> = firsts.iter().flatten().cloned().collect();
         let mut found = self.why_each(&tasks).await?.into_iter();
-        let state = |(batch, first): (Batch, Option<Run>)| BatchState {
-            waiting: first.map(|first| Waiting {
+        let mut states = Vec::new();
+        for (batch, first) in batches.into_iter().zip(firsts) {
+            let mut waiting = first.map(|first| Waiting {
                 count: batch.counts.waiting,
                 first,
                 found: found.next().unwrap_or_default(),
-            }),
-            batch,
-        };
-        Ok(batches.into_iter().zip(firsts).map(state).collect())
+            });
+            if let Some(waiting) = &mut waiting {
+                self.trace_back(waiting, &batch).await?;
+            }
+            states.push(BatchState { batch, waiting });
+        }
+        Ok(states)
+    }
+
+    /// Prefers a task that waits for a quota or a backoff to one that only waits for another task.
+    async fn trace_back(&self, waiting: &mut Waiting, batch: &Batch) -> Result<(), Error> {
+        let obstacle = waiting.found.iter().find(|finding| finding.blocks);
+        if obstacle.is_none_or(|finding| finding.check != TASK) {
+            return Ok(());
+        }
+        let delayed = self.batch_tasks(batch, &[Status::RetryWait], 0, 1).await?;
+        let delayed = self.tasks_by_id(delayed.into_iter().map(|it| it.task_id).collect()).await?;
+        let groups = delayed.into_iter().map(|task| (waiting.count, task)).collect();
+        if let Some(cause) = self.explained_groups(groups).await?.pop() {
+            *waiting = cause;
+        }
+        Ok(())
     }
 
     async fn outside_batches(

@@ -133,7 +133,8 @@ impl Queue {
             .await?;
         let listed =
             ended.iter().map(|(_, task)| task).chain(&seen.running).chain(seen.interrupted.first());
-        let listed = listed.chain(seen.waiting.iter().map(|waiting| &waiting.first)).chain(&owners);
+        let waiting = seen.waiting.iter().chain(batches.iter().flat_map(|state| &state.waiting));
+        let listed = listed.chain(waiting.map(|waiting| &waiting.first)).chain(&owners);
         let mut labels = Labels(self.summaries(listed).await?, HashSet::new());
         let works = Vec::from_iter(
             ended
@@ -146,7 +147,7 @@ impl Queue {
         self.add_results(&mut report, ended, &labels, inbox).await?;
         add_unfinished(&mut report, &seen, &labels);
         seen.waiting.extend(batches.into_iter().filter_map(|state| state.waiting));
-        report.blocked = blocked(&seen, report.counts.waiting);
+        report.blocked = blocked(&seen, report.counts.waiting, &labels);
         report.kept_worktrees.extend(kept.into_iter().map(|tree| KeptWorktree {
             label: labels.of(&tree.task_id),
             task_id: tree.task_id,
@@ -471,7 +472,7 @@ fn add_unfinished(report: &mut Report, seen: &Overview, labels: &Labels) {
 }
 
 /// Groups the tasks that no worker can start by their reason. `waiting` is the number of all waiting tasks.
-fn blocked(seen: &Overview, waiting: usize) -> Vec<BlockedTasks> {
+fn blocked(seen: &Overview, waiting: usize, labels: &Labels) -> Vec<BlockedTasks> {
     if seen.workers.is_empty() {
         let first = seen.interrupted.first().or(seen.waiting.first().map(|waiting| &waiting.first));
         let mut reason = "no worker is running; run `leasehold start`".to_owned();
@@ -482,6 +483,7 @@ fn blocked(seen: &Overview, waiting: usize) -> Vec<BlockedTasks> {
         }
         return Vec::from_iter(first.map(|task| BlockedTasks {
             task_id: task.id.clone(),
+            label: labels.of(&task.id),
             count: waiting,
             reason,
         }));
@@ -500,6 +502,7 @@ fn blocked(seen: &Overview, waiting: usize) -> Vec<BlockedTasks> {
             Some(group) => group.count += waiting.count,
             None => groups.push(BlockedTasks {
                 task_id: waiting.first.id.clone(),
+                label: labels.of(&waiting.first.id),
                 count: waiting.count,
                 reason,
             }),

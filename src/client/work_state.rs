@@ -380,3 +380,16 @@ fn merge_outcome(stored: &StoredResult, turn: &Run) -> MergeOutcome {
         _ => MergeOutcome::Stopped,
     }
 }
+
+/// Leaves out each merge whose work has another task among these.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn without_routine_merges(queue: &Queue, mut tasks: Vec<Run>) -> Result<Vec<Run>, Error> {
+    let work_ids = queue.work_ids(&Vec::from_iter(&tasks)).await?;
+    let turns = tasks.iter().filter(|task| !task.is_merge());
+    let listed: HashSet<&String> = turns.filter_map(|task| work_ids.get(&task.id)).collect();
+    let is_listed = |task: &Run| work_ids.get(&task.id).is_some_and(|id| listed.contains(id));
+    tasks.retain(|task| !task.is_merge() || !is_listed(task));
+    Ok(tasks)
+}

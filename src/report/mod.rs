@@ -158,6 +158,8 @@ pub struct BlockedTasks {
     pub count: usize,
     /// Why, and what to do.
     pub reason: String,
+    #[serde(skip)]
+    pub(crate) label: String,
 }
 
 /// A closed limit, or the limit of an account that cannot be used.

@@ -53,6 +53,8 @@ struct Row {
     label: String,
     /// The first line, if it is not empty.
     title: String,
+    /// Whether the title and the text share a line if they fit.
+    is_brief: bool,
     /// The duration and the cost are columns of their own if there is no problem to describe.
     cells: [String; 2],
     /// Whether the text also takes those columns.
@@ -80,6 +82,7 @@ impl Row {
             label: harmless(label),
             title: String::new(),
             cells: Default::default(),
+            is_brief: false,
             is_wide: false,
             text: one_line(text),
             branch: String::new(),
@@ -154,6 +157,20 @@ impl Row {
         row
     }
 
+    /// The user takes a merged branch as a whole, so an agent's sound result in it needs only its title and its evidence.
+    fn of_merged(task: &ReportedTask) -> Row {
+        let Some(title) = task.title.as_ref().filter(|_| task.problem().is_none()) else {
+            return Row::of(task);
+        };
+        Row {
+            title: one_line(title),
+            is_brief: true,
+            is_wide: true,
+            details: Vec::from_iter(task.old_failure().map(|line| Detail::Output(one_line(line)))),
+            ..Row::new(task.work.mark(), &task.label, &task.remarks().join(", "))
+        }
+    }
+
     /// A result of a merged branch that has its own row in another section, or none.
     fn of_held(result: &HeldResult) -> Row {
         let mark = result.state.map_or(("–", Tone::Faint), mark_of);
@@ -199,7 +216,7 @@ impl Report {
             let mark = if branch.is_sound() { ("✓", Tone::Good) } else { ("!", Tone::Warning) };
             let together = Row { is_wide: true, ..Row::new(mark, "together", &branch.in_words()) };
             let results = self.contents_of(branch).into_iter();
-            let rows = results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::of));
+            let rows = results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::of_merged));
             let title =
                 format!("{}  {}", branch.heading().to_uppercase(), harmless(&branch.command()));
             sections.push((title, [together].into_iter().chain(rows).collect(), None));
@@ -268,9 +285,17 @@ impl Layout<'_> {
         // Branches form a column beside the texts that leave room for it, and go below the others.
         let is_beside = |row: &Row| !row.branch.is_empty() && text_of(row).width() <= beside;
         let text = widest(&|row| if is_beside(row) { text_of(row).width() } else { 0 });
+        let title = widest(&|row| if row.is_brief { row.title.width() } else { 0 }).min(room / 2);
+        let shares_line = |row: &Row| {
+            let fits = title + GAP.len() + row.text.width() <= room;
+            row.is_brief && !row.text.is_empty() && fits
+        };
         let mut lines = Vec::new();
         for row in rows {
             let mut body = match text_of(row) {
+                words if shares_line(row) => {
+                    vec![[padded(&cut(&row.title, title), title), words].join(GAP)]
+                }
                 words if is_beside(row) => {
                     vec![
                         [padded(&words, text), padded(&row.branch, branch), row.change.clone()]
@@ -283,7 +308,9 @@ impl Layout<'_> {
             if !is_beside(row) && !row.branch.is_empty() {
                 body.extend(wrapped(&format!("{} {}", row.branch, row.change), room));
             }
-            body.insert(0, cut(&row.title, room));
+            if !shares_line(row) {
+                body.insert(0, cut(&row.title, room));
+            }
             body.extend(row.details.iter().flat_map(|detail| self.detail(detail, room)));
             let mut body = body.into_iter().filter(|line| !line.trim().is_empty());
             let mark = (self.style.paint)(row.mark.0, row.mark.1);

@@ -106,8 +106,11 @@ impl Report {
     pub fn notices(&self) -> Vec<Notice> {
         let blocked = self.blocked.iter().map(|tasks| Notice {
             subject: NoticeSubject::Task(tasks.task_id.clone()),
-            label: plural(tasks.count, "task"),
-            text: format!("cannot start: {}", tasks.reason),
+            label: tasks.label.clone(),
+            text: match tasks.count {
+                ..=1 => format!("cannot start: {}", tasks.reason),
+                count => format!("and {} more cannot start: {}", count - 1, tasks.reason),
+            },
         });
         let missed = self.missed_runs.iter().map(|runs| Notice {
             subject: NoticeSubject::Schedule,
@@ -307,29 +310,46 @@ impl ReportedTask {
 
     /// The duration, the cost, and notes such as `check passed`. Each may be empty.
     pub fn facts(&self) -> [String; 3] {
-        let has_obstacle =
-            self.result.as_ref().is_some_and(|it| it.problem.is_some() && it.merge_task.is_some());
-        let passed: String = match self.diagnosis.as_ref().filter(|diagnosis| diagnosis.is_pass()) {
-            _ if has_obstacle => "check passed alone".into(),
-            Some(diagnosis) => diagnosis.in_words(),
-            None => "check passed".into(),
-        };
+        let is_plain_pass = self.check == Some(CheckResult::Passed) && self.unusual_pass().is_none();
+        let notes = is_plain_pass.then(|| "check passed".into()).into_iter().chain(self.remarks());
+        [
+            self.seconds.map(duration).unwrap_or_default(),
+            self.total_cost.unwrap_or(self.cost).in_words().unwrap_or_default(),
+            self.turn_in_words().into_iter().chain(notes).collect::<Vec<_>>().join(", "),
+        ]
+    }
+
+    fn turn_in_words(&self) -> Option<String> {
+        let reply = self.reply_to.as_ref().map(|_| "reply");
+        reply.or(self.retry_of.as_ref().map(|_| "retry")).map(Into::into)
+    }
+
+    /// Whether its merge has stopped.
+    fn has_obstacle(&self) -> bool {
+        self.result.as_ref().is_some_and(|it| it.problem.is_some() && it.merge_task.is_some())
+    }
+
+    /// How its check has passed, if not at once and with the other results.
+    fn unusual_pass(&self) -> Option<String> {
+        if self.check != Some(CheckResult::Passed) {
+            return None;
+        }
+        if self.has_obstacle() {
+            return Some("check passed alone".into());
+        }
+        self.diagnosis.as_ref().filter(|it| it.is_pass()).map(|it| it.in_words())
+    }
+
+    /// What sets it apart from a result whose check has simply passed.
+    pub(super) fn remarks(&self) -> Vec<String> {
         let has_untold_failure = self.check == Some(CheckResult::Failed)
             && self.needs_reply()
             && self.red_base.is_none()
             && !self.work.is_rechecked;
-        let notes = [
-            (self.reply_to.is_some(), "reply"),
-            (self.retry_of.is_some() && self.reply_to.is_none(), "retry"),
-            (self.check == Some(CheckResult::Passed), passed.as_str()),
-            (has_untold_failure, "check failed"),
-            (self.work.is_rechecked && !has_obstacle, "check passed in its merge"),
-        ];
-        let mut notes: Vec<String> = notes
-            .into_iter()
-            .filter(|(applies, _)| *applies)
-            .map(|(_, note)| note.into())
-            .collect();
+        let mut notes = Vec::from_iter(self.unusual_pass());
+        notes.extend(has_untold_failure.then(|| "check failed".into()));
+        let has_passed_later = self.work.is_rechecked && !self.has_obstacle();
+        notes.extend(has_passed_later.then(|| "check passed in its merge".into()));
         notes.extend(self.evidence_in_words());
         notes.extend(self.host.iter().filter(|_| self.is_remote).map(|host| format!("on {host}")));
         if let Some(result) = self.result.as_ref().filter(|result| result.problem.is_none()) {
@@ -344,11 +364,7 @@ impl ReportedTask {
         if self.work.note().is_some() && !is_evident && self.problem().is_none() {
             notes.push(self.work.brief.clone());
         }
-        [
-            self.seconds.map(duration).unwrap_or_default(),
-            self.total_cost.unwrap_or(self.cost).in_words().unwrap_or_default(),
-            notes.join(", "),
-        ]
+        notes
     }
 
     /// What its tests prove, unless its problem says that already, or nobody wants the work.

@@ -196,7 +196,7 @@ fn a_large_batch_hides_no_other_task() {
         assert_has(
             &overview,
             &[
-                "0 running · 302 waiting · 21 ended in 24 h",
+                "302 waiting · 21 ended in 24 h",
                 "○ big  ────────────────────  0/300 · no worker is running\n",
                 "– old  ━━━━━━━━━━━━━━━━━━━━  20/20 · 20 cancelled",
                 " early ",
@@ -210,7 +210,7 @@ fn a_large_batch_hides_no_other_task() {
         );
         assert_has(
             &run(&cli, &["report"]).done(),
-            &["302 tasks", "300 waiting: no worker is running"],
+            &["and 301 more cannot start", "300 waiting: no worker is running"],
         );
         let listed = run(&cli, &["list", "big"]).done();
         assert_has(&listed, &[" code ", " big.1 ", " big.100 ", "… and 200 more"]);

@@ -94,7 +94,7 @@ fn the_first_command_runs_a_script_by_its_path_in_this_directory() {
     assert_eq!(home.run(&["log", id, "--stderr"]).done(), "oops\n");
     let overview = home.run(&["status"]).done();
     assert!(
-        overview.starts_with("0 running · 0 waiting · 1 ended in 24 h, 1 failed · 1 worker\n"),
+        overview.starts_with("No tasks running or waiting · 1 ended in 24 h, 1 failed\n"),
         "{overview}"
     );
     assert!(overview.contains("./train.sh --epochs 3") && overview.contains("exit code 3"));

@@ -57,8 +57,8 @@ fn the_overview_and_the_settings_have_json() {
             "{seen}"
         );
     }
-    let piped = desk.sh("leasehold status --watch | { grep -q '3 waiting'; leasehold cancel a >&2; grep -m 1 running; }");
-    assert_eq!(piped, "0 running · 2 waiting · 1 ended in 24 h · 0 workers\n");
+    let piped = desk.sh("leasehold status --watch | { grep -q '3 waiting'; leasehold cancel a >&2; grep -m 1 ended; }");
+    assert_eq!(piped, "2 waiting · 1 ended in 24 h\n");
     let store = desk.json("leasehold --store sqlite:/q.db config --json")[0].take();
     assert_eq!(
         [&store["key"], &store["value"], &store["origin"]],

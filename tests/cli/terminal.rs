@@ -98,7 +98,7 @@ fn the_program_feels_at_home_in_a_terminal() {
     terminal.type_in("clear; leasehold start");
     terminal.shows("a worker is running in the background");
     terminal.type_in("clear; until leasehold | grep -q working; do sleep 0.1; done; leasehold");
-    let screen = terminal.shows("LAST LINE");
+    let screen = terminal.shows("1 running");
     assert!(screen.contains("\u{1b}[36m"), "no colour: {screen:?}");
     terminal.type_in("clear; leasehold list; echo end-$?");
     let list = terminal.shows("end-0");
@@ -113,7 +113,7 @@ fn the_program_feels_at_home_in_a_terminal() {
     status.env_clear().env("HOME", terminal.home.path());
     status.env("LEASEHOLD_LOCK_DIR", terminal.home.path().join("locks"));
     let status = String::from_utf8(status.output().unwrap().stdout).unwrap();
-    assert!(status.starts_with("1 running · 0 waiting · 0 ended in 24 h · 1 worker\n"), "{status}");
+    assert!(status.starts_with("1 running\n"), "{status}");
 }
 
 #[test]
@@ -194,15 +194,15 @@ fn the_live_overview_follows_the_store_and_restores_the_terminal() {
     ));
     terminal.shows("no tasks yet");
     cli.submit(&["agent"]);
-    terminal.shows("0 running · 1 waiting");
+    terminal.shows("1 waiting");
     let (directory, moved) = (cli.place.dir.path(), terminal.home.path().join("moved"));
     std::fs::rename(directory, &moved).unwrap();
     terminal.shows("The store is unavailable");
     std::fs::rename(&moved, directory).unwrap();
     cli.submit(&["agent"]);
-    assert!(!terminal.shows("0 running · 2 waiting").contains("unavailable"));
+    assert!(!terminal.shows("2 waiting").contains("unavailable"));
     terminal.tmux(&["resize-window", "-x", "30", "-y", "6"]);
-    terminal.shows("No worker is running: start o…\n");
+    terminal.shows("! No worker is running: start\n");
     terminal.tmux(&["resize-window", "-x", "70", "-y", "40"]);
     for (key, next) in [("C-z", "fg"), ("q", "leasehold status --watch"), ("C-c", "")] {
         terminal.shows("q quits");

@@ -104,10 +104,8 @@ fn each_count_is_the_length_of_its_list() {
 
         let overview = printed(bench, &[]);
         for line in [
-            "1 running · 2 interrupted · 103 waiting · 15 ended in 24 h, 8 failed · 0 workers",
-            "  No process is left; waiting for a worker",
-            "… and 29 more: see `leasehold list --group waiting`",
-            "  3 of them failed: see `leasehold list --group failed`",
+            "1 running · 2 interrupted · 103 waiting · 15 ended in 24 h, 8 failed",
+            "… and 29 more waiting: see `leasehold list --group waiting`",
         ] {
             assert!(overview.lines().any(|shown| shown == line), "{overview}\nlacks {line}");
         }

@@ -310,7 +310,7 @@ fn a_store_of_lionagi_is_reported_on_without_a_change() {
         let completed = read(&["list", "--status", "completed"]).as_array().unwrap().len();
         assert!(completed > 0);
         assert_eq!(read(&["report", "--since", "@0"])["counts"]["done"], completed);
-        assert_has(&printed(bench, &["--store", &store]), &["WAITING"]);
+        assert_has(&printed(bench, &["--store", &store]), &["\n○ "]);
         assert!(fs::read(bench.file("state.db")).unwrap() == original);
     });
 }

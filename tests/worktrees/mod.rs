@@ -26,6 +26,7 @@ mod preparing;
 mod projects;
 mod reviewing;
 mod sandboxes;
+mod screens;
 mod stacking;
 mod states;
 pub(crate) mod support;

@@ -15,7 +15,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
-use leasehold::internal::{Comparison, Sort, abridged};
+use leasehold::internal::{Comparison, Sort, abridged, without_routine_merges};
 use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 
@@ -45,7 +45,7 @@ Examples:
 
 /// List the running tasks and the newest others
 ///
-/// For a coding agent or a worktree, STATUS is the state of the whole piece of work, such as ready or needs you. NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
+/// For a coding agent or a worktree, STATUS is the state of the whole piece of work, such as ready or needs you. Its merges are listed only by name, with --status or --group, and in JSON and CSV. NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
 /// SUBMITTER appears if a listed task is not your own, and HOST if one ran on another machine.
 ///
 /// The tasks of a batch are listed in their order, with their parameters.
@@ -177,6 +177,8 @@ const COLUMNS: &[Column<Row>] = &[
 const SUBMITTER: &str = "SUBMITTER";
 const HOST: &str = "HOST";
 const DEFAULT_LIMIT: u32 = 100;
+/// A piece of work usually has one merge, and another after a repair.
+const TASKS_PER_ROW: u32 = 3;
 /// A narrower terminal has no room for the time of the submit.
 const NARROW: usize = 80;
 /// These columns may hold secrets of a task.
@@ -228,7 +230,11 @@ impl List {
             )
         } else {
             let batches = self.submitter.batches(&queue, &self.tasks).await?;
-            let (tasks, omitted) = self.read(&queue, &batches).await?;
+            let (tasks, omitted) = if self.folds_merges() {
+                self.read_without_merges(&queue).await?
+            } else {
+                self.read(&queue, &batches, self.limit()).await?
+            };
             let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
             (tasks, omitted, batches, Comparison::rows(&queue, &ids).await?, None)
         };
@@ -313,10 +319,10 @@ impl List {
     }
 
     /// The tasks to list, oldest first, and how many others match. JSON has no place for that number, so it is not counted.
-    async fn read(&self, queue: &Queue, batches: &[Batch]) -> Result<(Vec<Run>, usize), Failure> {
+    async fn read(&self, queue: &Queue, batches: &[Batch], limit: u32) -> Result<(Vec<Run>, usize), Failure> {
         match (self.only(batches), self.group) {
             (Some(batch), None) if self.host.is_none() => {
-                return Ok(queue.first_tasks(batch, &self.statuses, self.limit()).await?);
+                return Ok(queue.first_tasks(batch, &self.statuses, limit).await?);
             }
             (Some(batch), Some(TaskGroup::Attention)) => {
                 let mut ids: Vec<_> =
@@ -326,7 +332,7 @@ impl List {
                     queue.keep_on_host(&mut tasks, host).await?;
                     ids = tasks.into_iter().map(|task| task.id).collect();
                 }
-                let omitted = ids.split_off(ids.len().min(self.limit() as usize)).len();
+                let omitted = ids.split_off(ids.len().min(limit as usize)).len();
                 return Ok((queue.tasks_by_id(ids).await?, omitted));
             }
             (None, Some(TaskGroup::Attention)) if !self.tasks.is_empty() => {
@@ -350,35 +356,58 @@ impl List {
                 queue.keep_on_host(&mut tasks, host).await?;
             }
         } else if self.group.is_none() && submitter.is_none() && self.host.is_none() {
-            tasks = queue.newest(&self.statuses, self.limit()).await?;
+            tasks = queue.newest(&self.statuses, limit).await?;
         } else {
             let is_all = self.group.is_none() && self.statuses.is_empty();
             let running = is_all.then(|| narrowed(TaskFilter::Status(Status::Running)));
             for filter in running.iter().chain(&filters) {
-                tasks.extend(queue.list(filter, None, self.limit()).await?.tasks);
+                tasks.extend(queue.list(filter, None, limit).await?.tasks);
             }
             if is_all {
                 // As without a submitter, newer tasks do not push out the running ones.
                 let mut seen = HashSet::new();
                 tasks.retain(|task| seen.insert(task.id.clone()));
-                tasks.truncate(self.limit() as usize);
+                tasks.truncate(limit as usize);
             }
         }
         // A batch keeps its order, in which a retry has the place of its original.
         if !batches.is_empty() {
-            let omitted = tasks.len().saturating_sub(self.limit() as usize);
-            tasks.truncate(self.limit() as usize);
+            let omitted = tasks.len().saturating_sub(limit as usize);
+            tasks.truncate(limit as usize);
             return Ok((tasks, omitted));
         }
         tasks.sort_with(|a, b| a.created_at.total_cmp(&b.created_at).then_with(|| a.id.cmp(&b.id)));
         let mut count = 0;
         for filter in filters.iter().filter(|_| !self.json && !self.csv) {
-            count += queue.count(filter, MOST_COUNTED.saturating_add(self.limit())).await?;
+            count += queue.count(filter, MOST_COUNTED.saturating_add(limit)).await?;
         }
         let count = count.max(tasks.len());
-        let tasks = tasks.split_off(tasks.len().saturating_sub(self.limit() as usize));
+        let tasks = tasks.split_off(tasks.len().saturating_sub(limit as usize));
         let omitted = count - tasks.len();
         Ok((tasks, omitted))
+    }
+
+    /// A program, or a user who selects tasks, gets every task.
+    fn folds_merges(&self) -> bool {
+        let selects = !self.tasks.is_empty() || !self.statuses.is_empty() || self.group.is_some();
+        !selects && !self.json && !self.csv
+    }
+
+    /// As [`List::read`], without the merges whose work has a row. That row shows how they have ended.
+    async fn read_without_merges(&self, queue: &Queue) -> Result<(Vec<Run>, usize), Failure> {
+        let limit = self.limit();
+        let (mut tasks, mut omitted) = self.read(queue, &[], limit).await?;
+        if omitted > 0 && tasks.iter().any(Run::is_merge) {
+            (tasks, omitted) = self.read(queue, &[], limit.saturating_mul(TASKS_PER_ROW)).await?;
+        }
+        let mut tasks = without_routine_merges(queue, tasks).await?;
+        // The oldest rows go, but never a running task.
+        let surplus = tasks.len().saturating_sub(limit as usize);
+        let is_at_rest = |task: &&Run| task.state() != Some(Status::Running);
+        let oldest = tasks.iter().filter(is_at_rest).take(surplus);
+        let oldest: HashSet<String> = oldest.map(|task| task.id.clone()).collect();
+        tasks.retain(|task| !oldest.contains(&task.id));
+        Ok((tasks, omitted + oldest.len()))
     }
 
     fn filters(&self) -> Vec<TaskFilter> {

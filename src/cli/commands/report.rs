@@ -22,8 +22,8 @@ Examples:
 
 /// Show what needs you, and the results of last night
 ///
-/// First come questions, failures, warnings, closed limits, missed schedules and kept worktrees. Then each result follows with its
-/// answer, branch, check and cost.
+/// First come questions, failures, warnings, closed limits, missed schedules and kept worktrees. Then the results follow with their
+/// evidence. Work that was retried or replied to is listed once, and notional dollars are covered by a subscription.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Report {
@@ -34,7 +34,7 @@ pub(crate) struct Report {
     since: Option<Since>,
     #[command(flatten)]
     submitter: SubmitterOption,
-    /// Print Markdown, with longer answers
+    /// Print Markdown, with the answer and the cost of each result
     #[arg(long, conflicts_with = "json")]
     markdown: bool,
     /// Print JSON
