@@ -211,7 +211,7 @@ impl Queue {
         let commands = seen.tasks.ended.iter().filter(|task| !is_piece_of_work(task));
         let commands = self.with_states(commands.cloned().collect(), &[]).await?;
         let recent = || commands.iter().filter(|(task, _)| end_of(task) >= since);
-        let failed = recent().filter(|(_, work)| is_failure(work)).count();
+        let failed = recent().filter(|(task, work)| is_open_failure(task, work)).count();
         let unread_failed =
             seen.tasks.failed_count.saturating_sub(work.failed.outside_batches + failed);
         let known = work.ended.outside_batches + recent().count() + unread_failed;
@@ -377,9 +377,10 @@ fn counts_of(seen: &BatchOverview, work: &EndedWork, since: f64) -> BoardCounts 
     }
 }
 
-fn is_failure(work: &WorkSummary) -> bool {
-    work.state == WorkState::NeedsYou
-        && !matches!(work.reason, WorkReason::Doubt | WorkReason::Expired)
+/// Whether a command is in the group `failed`.
+fn is_open_failure(task: &Run, work: &WorkSummary) -> bool {
+    let has_failed = matches!(task.state(), Some(Status::Failed | Status::TimedOut));
+    has_failed && work.state == WorkState::NeedsYou
 }
 
 /// Whether the user has still to deal with work in this state.

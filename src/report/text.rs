@@ -216,7 +216,8 @@ impl Report {
             let mark = if branch.is_sound() { ("✓", Tone::Good) } else { ("!", Tone::Warning) };
             let together = Row { is_wide: true, ..Row::new(mark, "together", &branch.in_words()) };
             let results = self.contents_of(branch).into_iter();
-            let rows = results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::of_merged));
+            let rows =
+                results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::of_merged));
             let title =
                 format!("{}  {}", branch.heading().to_uppercase(), harmless(&branch.command()));
             sections.push((title, [together].into_iter().chain(rows).collect(), None));

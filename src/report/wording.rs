@@ -310,7 +310,8 @@ impl ReportedTask {
 
     /// The duration, the cost, and notes such as `check passed`. Each may be empty.
     pub fn facts(&self) -> [String; 3] {
-        let is_plain_pass = self.check == Some(CheckResult::Passed) && self.unusual_pass().is_none();
+        let is_plain_pass =
+            self.check == Some(CheckResult::Passed) && self.unusual_pass().is_none();
         let notes = is_plain_pass.then(|| "check passed".into()).into_iter().chain(self.remarks());
         [
             self.seconds.map(duration).unwrap_or_default(),

@@ -53,7 +53,7 @@ fn a_kept_task_outlasts_its_lease_beside_a_worker_with_other_directories() {
         printed(bench, &["stop", "--detach"]);
         outlast_a_lease(bench);
         assert!(machine::is_alive(task));
-        assert!(printed(bench, &[]).starts_with("1 running\n"));
+        assert!(printed(bench, &[]).starts_with("1 running"));
 
         // A worker with `kill` adopts it, and gives it no deadline.
         let heir = bench.worker(&["--lease-ttl", "5s"]);
@@ -158,7 +158,7 @@ fn interrupt(bench: &Bench, options: &[&str]) -> String {
     until_started(bench, 1);
     let guardian = worker_and_guardian(bench).1;
     worker.kill();
-    assert!(printed(bench, &[]).starts_with("1 running\n"));
+    assert!(printed(bench, &[]).starts_with("1 running"));
     kill_and_wait(guardian);
     until(|| {
         let overview = printed(bench, &[]);

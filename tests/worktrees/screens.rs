@@ -118,7 +118,7 @@ fn an_evening_a_night_and_a_morning() {
         screens.look(&["report", "--since", "@0"], 24);
         let has_merge = |words: &[&str]| repo.run(words).contains("merge:todo.2");
         assert!(!has_merge(&["list"]) && has_merge(&["list", "--status", "completed"]));
-        assert_eq!(repo.run(&["list", "-n", "3"]).matches(" todo.").count(), 3);
+        assert_eq!(repo.run(&["list", "-n", "3"]).matches(" claude ").count(), 3);
         repo.run(&["stop"]);
 
         for (columns, shown) in WIDTHS.into_iter().zip(screens.shown) {

@@ -319,7 +319,12 @@ impl List {
     }
 
     /// The tasks to list, oldest first, and how many others match. JSON has no place for that number, so it is not counted.
-    async fn read(&self, queue: &Queue, batches: &[Batch], limit: u32) -> Result<(Vec<Run>, usize), Failure> {
+    async fn read(
+        &self,
+        queue: &Queue,
+        batches: &[Batch],
+        limit: u32,
+    ) -> Result<(Vec<Run>, usize), Failure> {
         match (self.only(batches), self.group) {
             (Some(batch), None) if self.host.is_none() => {
                 return Ok(queue.first_tasks(batch, &self.statuses, limit).await?);

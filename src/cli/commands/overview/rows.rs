@@ -193,7 +193,7 @@ fn waiting(rows: &[BoardRow], locks: Option<&LockDir>) -> Vec<Line> {
 }
 
 fn ended(row: &BoardRow, worktrees: &HashMap<String, Worktree>) -> Line {
-    let tree = worktrees.get(&row.task.id).filter(|_| row.work.reason == WorkReason::OnOwnBranch);
+    let tree = worktrees.get(&row.task.id).filter(|_| !row.work.is_in_merged_branch);
     let note = if shows_state(&row.task, &row.work) {
         harmless(&state_in_brief(&row.work))
     } else {
