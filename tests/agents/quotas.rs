@@ -123,8 +123,10 @@ fn a_key_that_wins_over_the_login_is_named_and_holds_only_its_own_tasks() {
         let free = agent(bench, "claude", &[]);
         work(bench, &[]);
         assert!(bench.run(&free).status == "completed" && !bench.file("call.2").exists());
-        for words in [&["why", "a"][..], &["why", "b"]] {
-            assert_has(run(bench, words), "`leasehold edit TASK --env ANTHROPIC_API_KEY=` ");
+        for name in ["a", "b"] {
+            let id = show(bench, name)["id"].as_str().unwrap().to_owned();
+            let advice = format!("`leasehold edit {id:.8} --env ANTHROPIC_API_KEY=` ");
+            assert_has(run(bench, &["why", name]), &advice);
         }
 
         run(bench, &["edit", "a", "--env", "ANTHROPIC_API_KEY="]);

@@ -47,15 +47,15 @@ pub(super) async fn admit(
     let Ok(Ok(bill)) = timeout(READ_TIMEOUT, predict).await else {
         return Err(LaunchFailure::NotHere(format!("cannot read the login of {}", agent.title)));
     };
-    let Some(why) = refusal(agent, &bill, limit) else { return Ok(()) };
+    let Some(why) = refusal(&task.id, agent, &bill, limit) else { return Ok(()) };
     mark(services, &task.id, BILLED, true).await;
     Err(LaunchFailure::Billed(why))
 }
 
-fn refusal(agent: &Agent, bill: &Bill, limit: &str) -> Option<String> {
+fn refusal(task_id: &str, agent: &Agent, bill: &Bill, limit: &str) -> Option<String> {
     let login = match bill.options_for_login() {
         Some(options) => format!(
-            "run `leasehold edit TASK {options}` (and `schedule edit` if it has a schedule)"
+            "run `leasehold edit {task_id:.8} {options}` (and `schedule edit` if it has a schedule)"
         ),
         None if bill.is_fixed() => "cancel it and queue it again without that setting".into(),
         None => format!("remove that setting and run `leasehold limit open {limit}`"),
