@@ -32,7 +32,9 @@ fn new_ignored_files_keep_the_tree_until_clean_is_told() {
             &format!("would delete {}", tree.path),
         );
         repo.sh(&format!("touch {}/later", tree.path));
-        assert_has(repo.says(0, &["clean", "--worktrees"]), "t: still open");
+        let (printed, said) = exits(0, &mut repo.program(&["clean", "--worktrees"]));
+        assert!(printed.starts_with("deleted ") && !printed.contains("0 tasks"), "{printed}");
+        assert_has(said, "t: still open");
         assert_eq!(repo.changes("leasehold/t"), "A later A x");
         repo.assert_tidy();
     });

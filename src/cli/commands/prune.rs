@@ -161,9 +161,8 @@ impl Prune {
             .older_than(self.older_than.map(|age| age.seconds));
         let tasks = self.submitter.narrow(tasks, &queue);
         selection::warn_of_names(&queue, &tasks).await;
-        if self.worktrees {
-            self.remove_worktrees(store, &queue, &tasks).await?;
-        }
+        let trees =
+            if self.worktrees { self.remove_worktrees(store, &queue, &tasks).await? } else { 0 };
         let tracker = Tracker::of_change("removing", "removed");
         queue = tracker.on(&queue);
         let is_narrowed = !self.tasks.is_empty() || self.submitter.filter(&queue).is_some();
@@ -179,6 +178,9 @@ impl Prune {
         if self.dry_run {
             drop(tracker);
             let count = removable.task_ids.len();
+            if count == 0 && trees > 0 && !self.events {
+                return Ok(());
+            }
             let events = if self.events { ", and events of that age" } else { "" };
             return out::print(&format!("{} would be removed{events}\n", plural(count, "task")));
         }
@@ -207,7 +209,11 @@ impl Prune {
             Fate::Drop => format!(", and {} transitions", removed.history),
             Fate::Archive => format!(", and {} transitions archived", removed.history),
         };
-        let mut said = format!("{} removed{what}\n", plural(removed.tasks, "task"));
+        let mut said = String::new();
+        // After the lines of deleted worktrees, a count of 0 would read as if nothing had happened.
+        if removed.tasks > 0 || trees == 0 {
+            said += &format!("{} removed{what}\n", plural(removed.tasks, "task"));
+        }
         if self.events {
             let before = SystemClock.now() - pruning.older_than;
             said += &format!("{} events removed\n", queue.remove_events(before).await?);
@@ -226,17 +232,19 @@ impl Prune {
         Ok(())
     }
 
+    /// Returns how many it has deleted, or would.
     async fn remove_worktrees(
         &self,
         store: &StoreOption,
         queue: &Queue,
         tasks: &Selection,
-    ) -> Result<(), Failure> {
+    ) -> Result<usize, Failure> {
         let found = selection::explained(queue, queue.removable_worktrees(tasks).await).await?;
         if self.dry_run {
-            return found.iter().try_for_each(|tree| {
-                out::print(&format!("would delete {}\n", described(tree, "was kept: ")))
-            });
+            for tree in &found {
+                out::print(&format!("would delete {}\n", described(tree, "was kept: ")))?;
+            }
+            return Ok(found.len());
         }
         let tracker = Tracker::of_work("deleting worktrees");
         let result = store.write(Config::default())?.remove_worktrees(tasks).await?;
@@ -244,9 +252,10 @@ impl Prune {
         for (tree, why) in &result.skipped {
             failure::say(&format!("kept {}: {why}", tree.path));
         }
-        result.removed.iter().try_for_each(|tree| {
-            out::print(&format!("deleted {}\n", described(tree, "was kept: ")))
-        })
+        for tree in &result.removed {
+            out::print(&format!("deleted {}\n", described(tree, "was kept: ")))?;
+        }
+        Ok(result.removed.len())
     }
 
     /// Many programs count days here, and removed tasks do not come back.
