@@ -277,7 +277,10 @@ async fn conclude(
     let waited = wait.await.map_err(outcome_unknown)?;
     let import_code = say_branches(queue, &waited.ended, chosen).await;
     let states = outcome::say_states(queue, &waited).await;
-    if only.is_none() && (waited.merges.is_empty() || !waited.ended.is_empty()) {
+    if only.is_none()
+        && !outcome::is_one_result(&waited, &states)
+        && (waited.merges.is_empty() || !waited.ended.is_empty())
+    {
         failure::say(&outcome::summary(&waited, &states));
     }
     // It is a step of the merge queue that no longer decides anything.

@@ -6,7 +6,7 @@ use std::path::Path;
 use leasehold::client::{Import, ResultState};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::words::plural;
-use leasehold::domain::worktree::Worktree;
+use leasehold::domain::worktree::{TreeState, Worktree};
 use leasehold::store::Run;
 use leasehold::{Error, Queue};
 
@@ -65,6 +65,9 @@ pub(super) async fn say_branches(queue: &Queue, ended: &[Run], chosen: Chosen) -
     }
     let mut unimported = None;
     for tree in reported {
+        if is_only_merged(queue, tree).await {
+            continue;
+        }
         let name = names.get(&tree.task_id).unwrap_or(&tree.task_id);
         let name = if chosen == Chosen::One { String::new() } else { format!("{name}: ") };
         let copy = imports.iter().find(|it| it.is_copy && it.task_id == tree.task_id);
@@ -97,6 +100,15 @@ pub(super) async fn say_branches(queue: &Queue, ended: &[Run], chosen: Chosen) -
         ));
     }
     imports.iter().any(|import| import.branch.is_err()).into()
+}
+
+/// Whether the merged branch has all that a task has left, so that its own branch is of no interest.
+async fn is_only_merged(queue: &Queue, tree: &Worktree) -> bool {
+    if !tree.is_committed || tree.remote.is_some() || tree.state == TreeState::Kept {
+        return false;
+    }
+    let result = queue.task_result(&tree.task_id).await;
+    matches!(result, Ok(Some(result)) if result.state == ResultState::Merged)
 }
 
 /// Says how to get back a branch from a clone that the user has discarded or deleted. The import has unpacked its commits.

@@ -3,17 +3,18 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use leasehold::Queue;
 use leasehold::client::{Waited, WorkState, WorkSummary, WorkTally};
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::internal::is_piece_of_work;
 use leasehold::internal::waits::Obstacle;
 use leasehold::store::Run;
+use leasehold::{Error, Queue};
 
 use super::{MAX_REPORTED, NO_TASKS};
 use crate::cli::output::failure;
 use crate::cli::output::work::{by_urgency, line};
+use crate::view::merges::has_check;
 use crate::view::tasks::{attention_of, outcome_of};
 use crate::view::times::now;
 use crate::view::work::shows_state;
@@ -44,16 +45,29 @@ pub(super) async fn say_states(queue: &Queue, waited: &Waited) -> HashMap<String
     states
 }
 
-/// Reports what the checks of the merges that have completed have shown.
+/// Reports the completed merges that lack a check, or whose check has left a doubt. The others are just part of their work.
 pub(super) async fn say_merges(queue: &Queue, last_merges: &[Run]) {
     let is_done = |last: &&Run| last.is_merge() && last.state() == Some(Status::Completed);
     let done = Vec::from_iter(last_merges.iter().filter(is_done).take(MAX_REPORTED));
     let ids = Vec::from_iter(done.iter().map(|merge| merge.id.clone()));
     let names = queue.names(&ids).await.unwrap_or_default();
     for merge in done {
+        // If that is unknown, a line too many does no harm.
+        if matches!(is_routine(queue, merge).await, Ok(true)) {
+            continue;
+        }
         let name = names.get(&merge.id).unwrap_or(&merge.id);
         failure::say(&format!("{name}: {}", outcome_of(merge).unwrap_or_default()));
     }
+}
+
+async fn is_routine(queue: &Queue, merge: &Run) -> Result<bool, Error> {
+    let work = queue.work_state(merge).await?;
+    if work.state != WorkState::Ready || attention_of(merge).is_some() {
+        return Ok(false);
+    }
+    let turn = queue.stored_task(&queue.task(&work.task).await?).await?;
+    Ok(has_check(&turn.settings))
 }
 
 /// A line for each of the first pieces of work, unless it is simply done.
@@ -78,6 +92,13 @@ pub(super) async fn exit_code(queue: &Queue, obstacle: &Obstacle) -> u8 {
         ));
     }
     code
+}
+
+/// Whether the wait was for a single piece of work, whose own line leaves nothing to sum up.
+pub(super) fn is_one_result(waited: &Waited, states: &HashMap<String, WorkSummary>) -> bool {
+    let [task] = &waited.ended[..] else { return false };
+    let has_line = states.get(&task.id).is_some_and(|work| work.state == WorkState::Ready);
+    has_line && waited.unfinished.is_empty() && waited.stuck.is_empty() && waited.removed.is_empty()
 }
 
 /// Such as `5 tasks: 3 completed, 2 failed` or `3 tasks: 2 ready, 1 needs you`.
