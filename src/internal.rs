@@ -41,10 +41,15 @@ pub use crate::report::work::{joint_advice, mark_of};
 pub use crate::store::meter::{Meter, Reading, Stage};
 pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem};
 pub use crate::worktree::{
-    CASE_MARK, DiffFile, DiffRange, Fault, INSTALLED, MIRRORS_MARK, PUBLISHED, PatchOptions,
-    Proposal, REBASED, USERS_REFERENCES, checks_directory, clash_by_case, displaced_branch,
-    git_command, has_uncommitted, included_files, lacks_packages,
+    CASE_MARK, Caveat, DiffFile, DiffRange, Fault, INSTALLED, MIRRORS_MARK, PUBLISHED,
+    PatchOptions, Proposal, REBASED, USERS_REFERENCES, caveats, clash_by_case, displaced_branch,
+    git_command, included_files, lacks_packages,
 };
+
+/// Such as `a, b, c and 2 more`. Nothing without names.
+pub fn listed_names(names: &[&String]) -> Option<String> {
+    crate::domain::words::listed(names)
+}
 
 /// How a wait has ended.
 pub mod waits {

@@ -4,7 +4,7 @@ use std::env;
 use std::ffi::OsStr;
 use std::io::Read;
 use std::path::Path;
-use std::process::{Command, ExitCode, Stdio};
+use std::process::{Command, Stdio};
 
 use leasehold::environment::Variables;
 use leasehold::internal::os::{Environment, arguments_of, first_child_of, threads_of};
@@ -126,21 +126,37 @@ pub(crate) fn without(words: Vec<String>, options: &[&str]) -> Vec<String> {
     left
 }
 
-pub(crate) fn start(
-    place: &Place,
-    store: &StoreOption,
-    options: Vec<String>,
-) -> Result<ExitCode, Failure> {
-    start_with(place, store, options, Vec::new())
+/// A new worker in the background.
+pub(crate) enum Started {
+    /// With the id of its process.
+    Running(String),
+    /// With the reason why the store is not available.
+    Waiting(String),
 }
 
-/// As [`start`], with variables that this shell lacks.
-pub(crate) fn start_with(
-    place: &Place,
+impl Started {
+    pub(crate) fn print(&self, place: &Place) -> Result<(), Failure> {
+        let log = shortened(&place.log);
+        match self {
+            Started::Running(pid) => out::print(&format!(
+                "a worker is running in the background (process {pid}); its log is {log}\n"
+            )),
+            Started::Waiting(why) => {
+                failure::say(why);
+                out::print(&format!(
+                    "the worker starts when the store is available, unless you run `leasehold stop`; its log is {log}\n"
+                ))
+            }
+        }
+    }
+}
+
+/// Starts a worker. `variables` are those that this shell lacks.
+pub(crate) fn start(
     store: &StoreOption,
     options: Vec<String>,
     variables: Vec<(&str, String)>,
-) -> Result<ExitCode, Failure> {
+) -> Result<Started, Failure> {
     let mut worker = Command::new(env::current_exe()?);
     worker.env_clear().envs(caller()).envs(variables);
     worker.arg("worker").arg(BACKGROUND).args(options);
@@ -151,25 +167,17 @@ pub(crate) fn start_with(
     if let Some(mut stderr) = supervisor.stderr.take() {
         stderr.read_to_end(&mut answer)?;
     }
-    let (answer, log) = (String::from_utf8_lossy(&answer), shortened(&place.log));
+    let answer = String::from_utf8_lossy(&answer);
     match answer.split_once(' ') {
-        Some((READY, pid)) => out::print(&format!(
-            "a worker is running in the background (process {pid}); its log is {log}\n"
-        ))?,
-        Some((WAITING, why)) => {
-            failure::say(why);
-            out::print(&format!(
-                "the worker starts when the store is available, unless you run `leasehold stop`; its log is {log}\n"
-            ))?;
-        }
+        Some((READY, pid)) => Ok(Started::Running(pid.into())),
+        Some((WAITING, why)) => Ok(Started::Waiting(why.into())),
         _ => {
             supervisor.wait()?;
             let why = answer.trim_start_matches("leasehold: ").trim_end();
             let why = if why.is_empty() { "it exited immediately" } else { why };
-            return Err(Failure::Refused(format!("the worker cannot start: {why}")));
+            Err(Failure::Refused(format!("the worker cannot start: {why}")))
         }
     }
-    Ok(ExitCode::SUCCESS)
 }
 
 /// A path as people write it.

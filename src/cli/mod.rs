@@ -22,6 +22,7 @@ mod signals;
 mod studio_worker;
 mod supervisor;
 mod unattended;
+mod uncommitted;
 mod watch;
 mod web;
 

@@ -17,6 +17,7 @@ use super::output::failure;
 pub(crate) type Verdict = Result<String, (String, String)>;
 
 pub(crate) const LOGOUT: &str = "logout";
+pub(crate) const BILLING: &str = "billing";
 
 /// Runs the checks for this worker, or for one started from this shell if `worker` is `None`.
 pub(crate) fn checks(command: &Command, worker: Option<Pid>) -> Vec<(&'static str, Verdict)> {
@@ -30,7 +31,7 @@ pub(crate) fn checks(command: &Command, worker: Option<Pid>) -> Vec<(&'static st
         (LOGOUT, has_system_bus().then(|| logout(process))),
         ("ssh-agent", ssh_agent(&options, process)),
     ];
-    let bills = AGENTS.iter().map(|agent| ("billing", billing(agent, process)));
+    let bills = AGENTS.iter().map(|agent| (BILLING, billing(agent, process)));
     all.into_iter().chain(bills).filter_map(|(name, verdict)| Some((name, verdict?))).collect()
 }
 
@@ -43,12 +44,16 @@ fn billing(agent: &Agent, worker: Pid) -> Option<Verdict> {
     overridden_login(agent, &caller()).or_else(of_worker).map(Err)
 }
 
-/// Prints the checks that have failed, and the sandboxes that are broken. `doctor` has its own lines for those.
+/// Describes the checks that have failed, and the sandboxes that are broken. `doctor` has its own lines for those.
+pub(crate) fn problems(checks: Vec<(&str, Verdict)>) -> Vec<String> {
+    let failed = checks.into_iter().filter_map(|(_, verdict)| verdict.err());
+    let failed = failed.map(|(what, todo)| format!("{what}; {todo}"));
+    failed.chain(agent_kinds::broken_sandboxes()).collect()
+}
+
+/// Prints the [`problems`].
 pub(crate) fn warn(checks: Vec<(&str, Verdict)>) {
-    for (what, todo) in checks.into_iter().filter_map(|(_, verdict)| verdict.err()) {
-        failure::say(&format!("warning: {what}; {todo}"));
-    }
-    agent_kinds::warn_of_broken_sandboxes();
+    problems(checks).iter().for_each(|problem| failure::warn(problem));
 }
 
 fn sleep(options: &WorkerOptions) -> Option<Verdict> {

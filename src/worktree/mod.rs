@@ -13,6 +13,7 @@
 //! can be repeated. All functions here block.
 
 mod branch;
+mod caveats;
 mod checkouts;
 mod commit;
 mod diff;
@@ -47,6 +48,7 @@ use std::io;
 pub(crate) use crate::domain::words::listed;
 pub(crate) use branch::locate_branches;
 pub use branch::{CASE_MARK, clash_by_case, displaced_branch};
+pub use caveats::caveats;
 pub(crate) use checkouts::checkouts_of;
 pub use diff::DiffRange;
 pub(crate) use diff::{RawDiff, committed_diff};
@@ -60,9 +62,8 @@ pub(crate) use merge::{
 };
 pub use merge::{PUBLISHED, REBASED, USERS_REFERENCES};
 pub(crate) use open::{Request, Session, Start};
-pub use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin, project_files};
-pub use project::{INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
+pub use project::{Caveat, INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub use proof::faults::Fault;
 pub(crate) use proof::{Experiments, PLANTED_MESSAGE};
@@ -76,7 +77,7 @@ pub(crate) use travel::{
     source_of, unpushed,
 };
 pub(crate) use tree::{Record, Tree, Trees};
-pub use twin::checks_directory;
+pub(crate) use twin::checks_directory;
 
 /// A check has the commit that its work is compared with in this variable.
 pub(crate) const BASE: &str = "LEASEHOLD_BASE";

@@ -55,7 +55,7 @@ pub(crate) fn find_origin(
         return Err(OriginError::NotCommitted(name));
     }
     let is_checked_out = base.is_none() || git.resolve("HEAD")?.as_ref() == Some(&commit);
-    let has_uncommitted = is_checked_out && has_uncommitted(directory, &[]);
+    let has_uncommitted = is_checked_out && has_uncommitted(directory);
     Ok(Origin {
         repository: users_checkout(repository),
         subdirectory,
@@ -65,15 +65,12 @@ pub(crate) fn find_origin(
     })
 }
 
-/// Whether the checkout of a directory has uncommitted changes outside of these absolute paths. Only a warning depends on it.
-pub fn has_uncommitted(directory: &Path, except: &[PathBuf]) -> bool {
+/// Whether the checkout of a directory has uncommitted changes. Only a warning depends on it.
+fn has_uncommitted(directory: &Path) -> bool {
     let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
     // The project file is read from the checkout, so it needs no commit.
     let status = status.into_iter().chain(["--", ":/", ":(top,exclude,glob)**/.leasehold.toml"]);
-    let except = except.iter().filter_map(|path| path.strip_prefix(directory).ok()?.to_str());
-    let words =
-        status.map(str::to_owned).chain(except.map(|path| format!(":(exclude,literal){path}")));
-    Git::at(directory).timeout(TIMEOUT).beginning(words, 0).is_ok_and(|lines| !lines.is_empty())
+    Git::at(directory).timeout(TIMEOUT).beginning(status, 0).is_ok_and(|lines| !lines.is_empty())
 }
 
 /// The files that git tracks below a directory, and the new ones beside them. Only a warning depends on them.

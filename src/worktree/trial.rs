@@ -9,7 +9,7 @@ use std::process::Command;
 use super::disposable::is_disposable;
 use super::git::fields;
 use super::origin::find_origin;
-use super::project::{Needs, Project, Proposal, Role, own_variables};
+use super::project::{Caveat, Needs, Project, Proposal, Role, own_variables};
 use super::proof::faults::Fault;
 use super::stage::Snapshot;
 use super::tree::{Tree, Trees};
@@ -112,9 +112,8 @@ impl Trial {
     /// The dependencies cannot be copied.
     pub fn check(&mut self, argv: &[String]) -> Result<(Command, Vec<String>), String> {
         self.provide(None)?;
-        let warnings =
-            self.project.iter().flat_map(|it| it.warnings(Some(&command_line(argv)), ""));
-        Ok((self.command(Role::Check, argv), warnings.collect()))
+        let caveats = self.project.iter().flat_map(|it| it.caveats(Some(&command_line(argv)), ""));
+        Ok((self.command(Role::Check, argv), caveats.map(Caveat::into_text).collect()))
     }
 
     fn provide(&mut self, setup: Option<&str>) -> Result<(), String> {

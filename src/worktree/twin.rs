@@ -14,7 +14,7 @@ use crate::domain::fnv::fnv;
 use crate::domain::merge::{Candidate, MERGED_PREFIX};
 
 /// Where the runners of one repository keep their locks and the results of its bases. `directory` is anywhere in it.
-pub fn checks_directory(state_dir: &Path, directory: &Path) -> PathBuf {
+pub(crate) fn checks_directory(state_dir: &Path, directory: &Path) -> PathBuf {
     of_repository(
         state_dir,
         &Git::at(directory).timeout(TIMEOUT).common_dir().unwrap_or(directory.into()),

@@ -117,6 +117,14 @@ fn the_program_feels_at_home_in_a_terminal() {
 }
 
 #[test]
+fn an_edit_says_that_the_task_is_still_waiting() {
+    let Some(terminal) = Terminal::open() else { return };
+    terminal
+        .type_in("leasehold add --name later --after 1h true; leasehold edit later --timeout 1h");
+    terminal.shows("later is still waiting: ");
+}
+
+#[test]
 fn prune_asks_before_it_takes_a_bare_number_as_seconds() {
     let Some(terminal) = Terminal::open() else { return };
     terminal.type_in("leasehold add --name old true; leasehold cancel old");

@@ -235,8 +235,9 @@ class PairTest(unittest.TestCase):
         return leasehold("init", "--remote", "box", "--check", "true", "--no-try", *options, **more)
 
     def until_waiting(self, process):
-        """Waits until the process has talked to the box, and the link has been idle for a second."""
-        process.until_printed(BANNER)
+        """Waits until the process runs on the box, and the link has been idle for a second."""
+        command = f"^[^ ]*leasehold[^ ]* {' '.join(process.arguments)}$"
+        process.until(lambda: BOX.run(f"pgrep -u bob -f '{command}'", code=None).returncode == 0)
         seen, since = None, None
 
         def is_idle():

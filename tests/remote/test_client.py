@@ -69,7 +69,7 @@ class WithBoxTest(RemoteTest):
     def test_init_local_forgets_the_host(self):
         leasehold("init", "--local")
         self.assertIn("init --remote HOST", leasehold("add", "true", code=1).stderr)
-        self.assertIn(BANNER, leasehold("--remote", "box", "add", "true").stderr)
+        self.assertIn(BANNER, leasehold("--remote", "box", "list").stderr)
 
     def test_doctor_checks_both_machines(self):
         checks = [line.split()[1] for line in leasehold("doctor").stdout.splitlines()]

@@ -51,15 +51,16 @@ def logs(batch):
 
 
 class OutputTest(RemoteTest):
-    def test_the_queue_is_named_on_standard_error_and_the_output_is_that_of_the_box(self):
+    def test_a_list_names_its_queue_on_standard_error_and_the_output_is_that_of_the_box(self):
         added = leasehold("add", "--name", "one", "echo out; echo err >&2")
-        self.assertEqual((added.stdout, added.stderr), (show("one")["id"] + "\n", BANNER + "\n"))
+        self.assertEqual((added.stdout, added.stderr), (show("one")["id"] + "\n", ""))
         finish("one")
         # The text of `list` differs, since it names a submitter other than the reader.
         for command in "show one", "history one", "list --json", "show one --json", "history one --json":
             remote = leasehold(*command.split())
             self.assertEqual(remote.stdout.strip(), in_checkout(f"leasehold {command}"))
-            self.assertEqual(remote.stderr, "" if "--json" in command else BANNER + "\n")
+            self.assertEqual(remote.stderr, "")
+        self.assertEqual(leasehold("list").stderr, BANNER + "\n")
         log = leasehold("log", "one")
         self.assertEqual(log.stdout, BOX.run("leasehold log one").stdout)
         self.assert_no_local_queue()
@@ -290,6 +291,7 @@ class PrivacyTest(RemoteTest):
         LAPTOP.write("app/notes.txt", "unfinished\n")
         submit = leasehold("add", "--worktree", "--follow", "cat notes.txt")
         self.assertEqual((submit.stdout, submit.stderr.count("uncommitted")), ("first\n", 1), submit)
+        self.assertIn("changes to notes.txt", submit.stderr)
 
 
 class TerminalTest(RemoteTest):

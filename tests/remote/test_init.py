@@ -5,7 +5,6 @@ import json
 from pair import BOX, CLIENT, LAPTOP, PROGRAM, team
 from support import (
     APP,
-    BANNER,
     STATE,
     PairTest,
     Process,
@@ -75,7 +74,7 @@ class InitTest(PairTest):
 
     def test_init_remembers_no_host_that_does_not_exist(self):
         self.assertIn("nowhere", leasehold("init", "--remote", "nowhere", code=1).stderr)
-        self.assertNotIn("queue on", leasehold("add", "true", code=1 if CLIENT else 0).stderr)
+        self.assertNotIn("queue on", leasehold("status", code=1 if CLIENT else 0).stderr)
 
     def test_a_host_is_never_read_as_an_option(self):
         LAPTOP.write(".local/bin/ssh", "#!/bin/sh\ntouch ~/started\n", 0o755)
@@ -186,8 +185,8 @@ class ChoiceTest(RemoteTest):
 
     @needs_local_queue
     def test_local_applies_to_one_command(self):
-        self.assertNotIn(BANNER, leasehold("--local", "add", "--name", "before", "true").stderr)
-        self.assertNotIn(BANNER, leasehold("add", "--local", "--name", "after", "true").stderr)
+        leasehold("--local", "add", "--name", "before", "true")
+        leasehold("add", "--local", "--name", "after", "true")
         leasehold("add", "--name", "there", "true")
         self.assertEqual((self.local_names("--local"), names()), (["after", "before"], ["there"]))
 
@@ -199,9 +198,9 @@ class ChoiceTest(RemoteTest):
     @needs_local_queue
     def test_init_local_forgets_the_host_and_remote_applies_to_one_command(self):
         leasehold("init", "--local", "--no-try")
-        self.assertIn(BANNER, leasehold("--remote", "box", "add", "--name", "before", "true").stderr)
-        self.assertIn(BANNER, leasehold("add", "--remote", "box", "--name", "after", "true").stderr)
-        self.assertNotIn(BANNER, leasehold("add", "--name", "here", "true").stderr)
+        leasehold("--remote", "box", "add", "--name", "before", "true")
+        leasehold("add", "--remote", "box", "--name", "after", "true")
+        leasehold("add", "--name", "here", "true")
         self.assertEqual((self.local_names(), sorted(names())), (["here"], ["after", "before"]))
 
     @needs_local_queue

@@ -23,7 +23,8 @@ class TodoTest(RemoteTest):
     def test_the_box_follows_an_uncommitted_list(self):
         leasehold("pause", "--all")
         plan("echo one >log", "echo wrong >>log")
-        self.assertNotIn("uncommitted", leasehold("todo").stderr)
+        said = leasehold("todo").stderr
+        self.assertIn("They start on box from main.\n", said)
         plan("echo one >log", "echo two >>log")
         changes = LAPTOP.run("mkdir -p below && cd below && leasehold todo").stdout
         self.assertEqual([line[:8] for line in changes.splitlines()], ["+ todo.3", "- todo.2"])

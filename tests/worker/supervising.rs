@@ -40,7 +40,7 @@ fn a_killed_worker_is_restarted_with_its_task_and_the_setting_of_parallel() {
         until_started(bench, 1);
         let worker = worker_and_guardian(bench).0;
         assert!(started.contains(&format!("(process {worker})")), "{started}");
-        assert!(started.contains("leasehold service install"), "{started}");
+        assert_eq!(started.lines().count(), 1, "{started}");
         assert!(
             printed(bench, &["start"]).contains(&format!("already running (process {worker})"))
         );

@@ -21,6 +21,7 @@ mod losses;
 mod merging;
 mod moving;
 mod naming;
+mod once;
 mod partial_clones;
 mod preparing;
 mod projects;

@@ -51,7 +51,10 @@ fn it_starts_a_worker_and_waits_for_the_list() {
         assert_eq!(repo.changes(MERGED), "M a A side");
 
         fs::write(repo.root.join("TODO.md"), format!("{list}* ; touch more\n")).unwrap();
-        assert_has(repo.says(0, &["todo", "-w"]), "main and the 3 results that you have not taken");
+        assert_has(
+            repo.says(0, &["todo", "-w"]),
+            "main, with the 3 results that you have not taken",
+        );
         assert_has(repo.says(0, &["todo", "-w"]), "nothing new");
         assert_eq!(repo.agent_runs(), 4);
         repo.run(&["stop"]);

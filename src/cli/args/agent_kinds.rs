@@ -17,6 +17,7 @@ use leasehold::{NewTask, preview};
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::config::{self, Kind};
 use crate::cli::output::failure;
+use crate::cli::output::once::Said;
 
 /// `todo` submits tasks and then starts a worker, and one warning about the sandbox is enough.
 static HAS_WARNED_OF_SANDBOX: AtomicBool = AtomicBool::new(false);
@@ -82,15 +83,26 @@ pub(crate) fn check(task: &NewTask) -> Result<(), String> {
 
 /// Warns of what would limit an agent here, or what it could reach. This blocks for some milliseconds.
 pub(crate) fn warnings(task: &NewTask) -> Vec<String> {
-    let access =
-        find(&task.app.action_kind).and_then(|(_, agent)| agent.access_warning(&task.settings));
+    let access = access_caveat(task).map(|caveat| format!("warning: {caveat}"));
+    obstacles(task).into_iter().chain(access).collect()
+}
+
+/// Prints those warnings. What the user's own settings allow is said only once.
+pub(crate) fn warn(task: &NewTask, said: &Said) {
+    obstacles(task).iter().for_each(|warning| failure::say(warning));
+    access_caveat(task).iter().for_each(|caveat| said.warn_once(caveat));
+}
+
+fn obstacles(task: &NewTask) -> Vec<String> {
     let level = task.settings.options().isolate.filter(|_| task.settings.permitted);
-    let isolation =
-        level.and_then(isolation_problem).map(|why| format!("the task will wait, since {why}"));
-    sandbox_warning(task)
-        .into_iter()
-        .chain(access.into_iter().chain(isolation).map(|warning| format!("warning: {warning}")))
-        .collect()
+    let isolation = level
+        .and_then(isolation_problem)
+        .map(|why| format!("warning: the task will wait, since {why}"));
+    sandbox_warning(task).into_iter().chain(isolation).collect()
+}
+
+fn access_caveat(task: &NewTask) -> Option<String> {
+    find(&task.app.action_kind)?.1.access_warning(&task.settings)
 }
 
 /// The same for a client of the server, with the doubts about its check.
@@ -109,19 +121,17 @@ pub(crate) fn client_warnings(task: &NewTask) -> Vec<String> {
     warnings(task).into_iter().chain(preview::warnings(settings)).chain(unused).collect()
 }
 
-/// Warns of each installed agent whose sandbox would fail every command of a worker started from this shell.
-pub(crate) fn warn_of_broken_sandboxes() {
+/// Describes each installed agent whose sandbox would fail every command of a worker started from this shell.
+pub(crate) fn broken_sandboxes() -> Vec<String> {
     if HAS_WARNED_OF_SANDBOX.load(Ordering::Relaxed) {
-        return;
+        return Vec::new();
     }
     let path = std::env::var_os("PATH");
-    for agent in AGENTS {
-        if check_program(agent.name.as_ref(), path.as_deref(), Path::new("/")).is_ok()
-            && let Some((what, remedy)) = broken_sandbox(agent)
-        {
-            failure::say(&format!("warning: {what}, so its commands fail; {remedy}"));
-        }
-    }
+    let is_installed =
+        |name: &str| check_program(name.as_ref(), path.as_deref(), Path::new("/")).is_ok();
+    let installed = AGENTS.iter().filter(|agent| is_installed(agent.name));
+    let broken = installed.filter_map(|agent| broken_sandbox(agent));
+    broken.map(|(what, remedy)| format!("{what}, so its commands fail; {remedy}")).collect()
 }
 
 /// Warns if the task relies on a sandbox that this machine lacks.

@@ -19,6 +19,7 @@ use super::worktree::stacked;
 use crate::cli::input::rows::{MAX_COLUMNS, at_least};
 use crate::cli::input::source::Source;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::Said;
 
 const HEADING: &str = "Batches";
 /// Combining them takes quadratic time.
@@ -164,11 +165,11 @@ impl BatchOptions {
     }
 
     /// Gives the advice that depends on how many tasks of the batch start together.
-    pub(crate) fn advise(&self, batch: &NewBatch) {
+    pub(crate) fn advise(&self, batch: &NewBatch, said: &Said) {
         if self.max_parallel == Some(1) || self.in_order {
             return;
         }
-        advise_python(batch);
+        advise_python(batch, said);
         // In GNU parallel, --delay is the time between two starts.
         let has_delay = || {
             let mut words = std::env::args_os().take_while(|word| word != "--");

@@ -7,6 +7,7 @@ use leasehold::internal::{OMP_THREADS, TASK_CPUS, parse_memory};
 use serde::Serialize;
 
 use crate::cli::output::failure;
+use crate::cli::output::once::{Fact, Said};
 
 /// A number, or a text whose placeholders a batch fills.
 #[derive(Debug, Clone, Serialize)]
@@ -63,7 +64,7 @@ pub(crate) fn warn_of_threads(task: &NewTask) {
 }
 
 /// NumPy, scikit-learn and PyTorch start a thread per CPU, and by default a worker runs a task per CPU.
-pub(crate) fn advise_python(batch: &NewBatch) {
+pub(crate) fn advise_python(batch: &NewBatch, said: &Said) {
     let Some(Ok(NewTask { app, settings, .. })) =
         batch.tasks().ok().and_then(|mut tasks| tasks.next())
     else {
@@ -84,6 +85,7 @@ pub(crate) fn advise_python(batch: &NewBatch) {
         && !has_threads
         && !has_size
         && line.split_whitespace().any(is_python)
+        && said.is_news(Fact::PythonThreads)
     {
         failure::say(
             "each Python task may start a thread per CPU; --cpus N and --mem SIZE share the machine between them",

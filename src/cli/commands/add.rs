@@ -33,9 +33,10 @@ use crate::cli::input::source::is_stdin;
 use crate::cli::output::dry_run;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::guesses;
+use crate::cli::output::once::{Fact, Said};
 use crate::cli::output::queued::{
-    print_batch, print_id, say_base, say_check_and_merge, say_why_batch_waits,
-    say_why_new_task_waits, warn_of_repeats,
+    print_batch, print_id, say_base, say_why_batch_waits, say_why_new_task_waits,
+    warn_if_unchecked, warn_of_repeats,
 };
 use crate::cli::output::tracker::Tracker;
 
@@ -137,17 +138,20 @@ impl Add {
             habits::warn_of_input();
         }
         let agent = agent_in(&task);
+        let said = self.queueing.said(&task);
         let (queue, id) = self.queueing.submit(&url, config, task).await?;
         match self.queueing.follow {
             true => failure::say(&format!("queued as {id}")),
             false => print_id(&queue, &id).await?,
         }
-        if let Some(Agent { name, .. }) = agent {
+        if let Some(Agent { name, .. }) = agent
+            && said.is_news(Fact::AgentAsCommand)
+        {
             failure::say(&format!(
                 "hint: `leasehold agent {name} PROMPT` lets it edit files, resume after a crash and take replies"
             ));
         }
-        say_base(&queue, &[&id], &[]).await;
+        say_base(&queue, &[&id], &[], &said).await;
         say_why_new_task_waits(&queue, &id).await;
         self.queueing.finish(queue, &id).await
     }
@@ -195,6 +199,11 @@ impl QueueOptions {
         task
     }
 
+    /// What has been said in the repository of a task.
+    pub(super) fn said(&self, task: &NewTask) -> Said {
+        Said::of(&self.state, &task.settings).in_dry_run(self.batch.dry_run)
+    }
+
     pub(crate) async fn dry_run(
         &self,
         config: &Config,
@@ -203,7 +212,7 @@ impl QueueOptions {
         let task = self.prepared(task);
         task.clone().dry_run(config).await?;
         dry_run::print_task(&task)?;
-        say_check_and_merge(&task.settings);
+        warn_if_unchecked(&task.settings, &self.said(&task));
         Ok(ExitCode::SUCCESS)
     }
 
@@ -214,16 +223,17 @@ impl QueueOptions {
         config: Config,
         Plan { mut batch, limited, labels }: Plan,
     ) -> Result<ExitCode, Failure> {
+        let said = self.said(&batch.template);
         if self.batch.dry_run {
             let tracker = Tracker::of_work("checking");
             batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
             drop(tracker);
-            self.batch.advise(&batch);
+            self.batch.advise(&batch, &said);
             if self.batch.appends() {
                 return self.preview_append(url, config, &batch).await;
             }
             dry_run::print_batch(&batch)?;
-            say_check_and_merge(&batch.template.settings);
+            warn_if_unchecked(&batch.template.settings, &said);
             return Ok(ExitCode::SUCCESS);
         }
         let queue = self.open_for(url, config, &mut batch, &limited).await?;
@@ -243,7 +253,7 @@ impl QueueOptions {
         let id = id.map_err(|error| labels.explain(error))?;
         let ids = print_batch(&queue, &id, since, self.follow).await?;
         warn_of_repeats(&queue, &batch, &id).await;
-        self.advise(&queue, &batch).await;
+        self.advise(&queue, &batch, &said).await;
         if let Some(older) = older.filter(|older| older.id != id && !older.has_ended()) {
             failure::say(&format!(
                 "warning: an older batch named {} has not ended; the name now means the new one, and the older is {:.8}",
@@ -251,7 +261,7 @@ impl QueueOptions {
             ));
         }
         if let Some(first) = ids.first() {
-            say_base(&queue, &ids, &self.batch.files()).await;
+            say_base(&queue, &ids, &self.batch.files(), &said).await;
             let name = batch.template.settings.name.as_ref().unwrap_or(&id);
             say_why_batch_waits(&queue, first, name).await;
         }
@@ -273,10 +283,10 @@ impl QueueOptions {
     }
 
     /// Prints the warnings about the sizes and the starts of a stored batch.
-    async fn advise(&self, queue: &Queue, batch: &NewBatch) {
+    async fn advise(&self, queue: &Queue, batch: &NewBatch, said: &Said) {
         queue.batch_size_warnings(batch).await.iter().flatten().for_each(|it| failure::warn(it));
         warn_of_threads(&batch.template);
-        self.batch.advise(batch);
+        self.batch.advise(batch, said);
     }
 
     async fn finish(&self, queue: Queue, id: &str) -> Result<ExitCode, Failure> {

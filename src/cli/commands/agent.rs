@@ -8,11 +8,13 @@ use jiff::tz::TimeZone;
 use leasehold::client::ResultState;
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::agent_options::{Access, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
+use leasehold::domain::describe::quoted;
 use leasehold::domain::json::Value;
 use leasehold::domain::redrive::NewTry;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
 use leasehold::domain::status::Status;
+use leasehold::domain::words::short_id;
 use leasehold::internal::{set_project_check, set_use_reserve, start_new_session, take_in_base};
 use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Selection, Spec};
@@ -34,14 +36,14 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{check, is_own, shell, this_directory};
 use crate::cli::args::worktree::MergeFlags;
 use crate::cli::args::{agent_kinds, environment, selection, tasks};
-use crate::cli::config::project::{
-    Merging, ProjectFile, note_if_not_isolated, without_placeholders,
-};
+use crate::cli::config::project::{Merging, ProjectFile, note_not_isolated, without_placeholders};
 use crate::cli::config::{self, Kind};
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::Said;
 use crate::cli::output::out;
 use crate::cli::output::queued::{print_id, say_base, say_why_new_task_waits};
 use crate::view::harmless::Terminal;
+use crate::view::merges::has_check;
 
 const EXAMPLES: &str = "\
 Examples:
@@ -234,7 +236,6 @@ impl Request<'_> {
             add_defaults(&mut spec, state, &self.settings.shell, is_template)?;
         }
         let mut task = NewTask::try_from(spec)?;
-        note_if_not_isolated(&task.settings, state);
         (task.settings.shell, task.settings.permitted) =
             (shell(), is_own(&store.address()?.0) && !is_template);
         agent_kinds::check(&task).map_err(Failure::Refused)?;
@@ -269,6 +270,7 @@ impl Agent {
             settings: &self.settings,
         };
         let (url, task) = request.task(store, state, batch)?;
+        let said = self.queueing.said(&task);
         if batch.has_each() {
             let is_own = task.settings.permitted;
             let check_agent = |_: &str, settings: &_| request.check_program(is_own, settings);
@@ -276,16 +278,16 @@ impl Agent {
                 Plan::of_each(self.queueing.prepared(task), batch, &self.settings, &check_agent)?;
             check_batch(&plan, self.settings.directory_template().is_some())?;
             if !batch.dry_run {
-                warnings(&plan.batch.template).iter().for_each(|warning| failure::say(warning));
+                let name = plan.batch.template.settings.name.as_deref().unwrap_or("BATCH");
+                warn(&plan.batch.template, name, &said);
             }
             return self.queueing.run_batch(&url, rules(&self.allow)?, plan).await;
         }
         if batch.dry_run {
             return self.queueing.dry_run(&rules(&self.allow)?, task).await;
         }
-        let warnings = warnings(&task);
-        let (queue, id) = self.queueing.submit(&url, rules(&self.allow)?, task).await?;
-        report(queue, &id, warnings, *wait, follow.then_some(state)).await
+        let (queue, id) = self.queueing.submit(&url, rules(&self.allow)?, task.clone()).await?;
+        report(queue, &id, &task, &said, Vec::new(), *wait, follow.then_some(state)).await
     }
 }
 
@@ -344,24 +346,43 @@ fn lacks_no_defaults(task: &NewTask) -> Result<(), String> {
     }
 }
 
-/// Adds a warning if the program of the check is missing or the directory is the home, while the agent has not been paid yet.
+/// The warnings about an agent's task, for a client that gets them as data.
 pub(super) fn warnings(task: &NewTask) -> Vec<String> {
-    warnings_with(
-        task,
-        "cancel the task, or change it with `leasehold edit TASK --check CMD`",
-        "cancel it, and queue it",
-    )
+    [agent_kinds::warnings(task), mistakes_of_task(task, "TASK")].concat()
 }
 
-pub(super) fn schedule_warnings(task: &NewTask) -> Vec<String> {
-    warnings_with(
-        task,
-        "change it with `leasehold schedule edit NAME --check CMD`",
-        "remove the schedule, and add it",
-    )
+/// Prints them for the task or batch that commands know by this word.
+pub(super) fn warn(task: &NewTask, word: &str, said: &Said) {
+    warn_of_access(task, said);
+    mistakes_of_task(task, &quoted(word)).iter().for_each(|warning| failure::say(warning));
 }
 
-fn warnings_with(task: &NewTask, change_check: &str, start_over: &str) -> Vec<String> {
+/// The same for the schedule with this name.
+pub(super) fn warn_of_schedule(task: &NewTask, name: &str, said: &Said) {
+    warn_of_access(task, said);
+    let change = format!("change it with `leasehold schedule edit {} --check CMD`", quoted(name));
+    let mistakes = mistakes(task, &change, "remove the schedule, and add it");
+    mistakes.iter().for_each(|warning| failure::say(warning));
+}
+
+fn warn_of_access(task: &NewTask, said: &Said) {
+    agent_kinds::warn(task, said);
+    let settings = &task.settings;
+    if has_check(settings)
+        && settings.access() == Some(Access::Edit)
+        && settings.options().isolate.is_none()
+    {
+        note_not_isolated(said);
+    }
+}
+
+fn mistakes_of_task(task: &NewTask, word: &str) -> Vec<String> {
+    let change = format!("cancel the task, or change it with `leasehold edit {word} --check CMD`");
+    mistakes(task, &change, "cancel it, and queue it")
+}
+
+/// Warns if the program of the check is missing or the directory is the home, while the agent has not been paid yet.
+fn mistakes(task: &NewTask, change_check: &str, start_over: &str) -> Vec<String> {
     let settings = &task.settings;
     let may_install = settings.worktree.as_ref().is_some_and(|tree| tree.setup.is_some());
     let command = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
@@ -391,7 +412,7 @@ fn warnings_with(task: &NewTask, change_check: &str, start_over: &str) -> Vec<St
     let in_home = settings.cwd.as_ref().filter(|_| settings.access() >= Some(Access::Edit)).filter(is_home).map(|_| {
     format!("warning: the agent may edit your whole home directory; {start_over} in a project or with --access read")
 });
-    agent_kinds::warnings(task).into_iter().chain(missing).chain(in_home).collect()
+    missing.into_iter().chain(in_home).collect()
 }
 
 /// Whether a value could leave a prompt empty, make it too long beside an input, or form an option that the agent lacks.
@@ -471,19 +492,21 @@ impl Reply {
         }
         set_use_reserve(&mut task.settings, self.reserve.read()?);
         agent_kinds::check(&task).map_err(Failure::Refused)?;
-        let mut warnings = warnings(&task);
-        warnings.extend(self.outdated_check(&queue, &to.id, &task.settings).await);
+        let mut warnings =
+            Vec::from_iter(self.outdated_check(&queue, &to.id, &task.settings).await);
         if self.reserve.read()? && to.state() == Some(Status::Queued) {
             warnings.push(format!(
                 "warning: the reply waits for an earlier turn that has not started; if the reserve holds that turn, run `leasehold edit {} --use-reserve`",
                 to.id
             ));
         }
-        let queued = queue.submit_reply_to(&to, task, &new, Some(&caller)).await?;
-        let warnings = queued.warnings.into_iter().chain(warnings);
+        let queued = queue.submit_reply_to(&to, task.clone(), &new, Some(&caller)).await?;
+        let warnings = [queued.warnings, warnings].concat();
         report(
             queue,
             &queued.id,
+            &task,
+            &Said::of(&StateOption::default(), &task.settings),
             warnings,
             self.wait,
             self.follow.then_some(&StateOption::default()),
@@ -504,7 +527,9 @@ pub(super) fn rules(allow: &AllowOption) -> Result<Config, Failure> {
 async fn report(
     queue: Queue,
     id: &str,
-    warnings: impl IntoIterator<Item = String>,
+    task: &NewTask,
+    said: &Said,
+    warnings: Vec<String>,
     waits: bool,
     follows: Option<&StateOption>,
 ) -> Result<ExitCode, Failure> {
@@ -512,8 +537,9 @@ async fn report(
         true => failure::say(&format!("queued as {id}")),
         false => print_id(&queue, id).await?,
     }
-    warnings.into_iter().for_each(|warning| failure::say(&warning));
-    say_base(&queue, &[id], &[]).await;
+    warnings.iter().for_each(|warning| failure::say(warning));
+    warn(task, &short_id(id), said);
+    say_base(&queue, &[id], &[], said).await;
     say_why_new_task_waits(&queue, id).await;
     if let Some(state) = follows {
         return follow::to_end(queue, id, state).await;

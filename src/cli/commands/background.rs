@@ -15,14 +15,15 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::worker::WorkerOptions;
 use crate::cli::carry_over::{self, GivenOptions};
 use crate::cli::control::{
-    detach, is_of_systemd, options_of, shortened, start_with, wait_for_end, worker_of,
+    Started, detach, is_of_systemd, options_of, shortened, start, wait_for_end, worker_of,
     worker_options,
 };
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
 use crate::cli::studio_worker::StudioWorker;
-use crate::cli::{unattended, web};
+use crate::cli::unattended::{self, Verdict};
+use crate::cli::web;
 
 /// Start a worker in the background
 ///
@@ -95,11 +96,7 @@ impl Start {
             return Ok(ExitCode::SUCCESS);
         }
         self.worker.allow.warn()?;
-        let code = restart(&place, store, command, !given.is_empty(), given)?;
-        if !service::serves(store)? {
-            out::print("to start it at boot: leasehold service install\n")?;
-        }
-        Ok(code)
+        restart(&place, store, command, !given.is_empty(), given)?.report(&place, command)
     }
 }
 
@@ -127,25 +124,25 @@ impl Restart {
             worker.restart().await?;
             return Ok(ExitCode::SUCCESS);
         }
-        restart(&place, store, command, self.reset, given)
+        restart(&place, store, command, self.reset, given)?.report(&place, command)
     }
 }
 
-/// Starts a worker with these options of its directories, unless one is running or about to.
+/// Starts a worker with these options of its directories, unless one is running or about to. Returns the checks of a new one.
 pub(super) async fn start_if_none(
     queue: &Queue,
     store: &StoreOption,
     state: &StateOption,
     locks: &LockOption,
     command: impl FnOnce() -> Result<Command, Failure>,
-) -> Result<(), Failure> {
+) -> Result<Option<Vec<(&'static str, Verdict)>>, Failure> {
     let place = Place::of(queue.url(), state)?;
     let is_running = match place.worker()? {
         Some(_) => !place.is_stopping(),
         None => !queue.live_workers().await?.is_empty(),
     };
     if is_running {
-        return Ok(());
+        return Ok(None);
     }
     let state_dir = state.is_given().then(|| state.directory()).transpose()?;
     let directories = [("--state-dir", state_dir), ("--lock-dir", locks.named()?)];
@@ -155,7 +152,36 @@ pub(super) async fn start_if_none(
     let command = command()?;
     // A service has its own options, and refuses others.
     let options = if service::serves(store)? { Vec::new() } else { options.collect() };
-    restart(&place, store, &command, false, GivenOptions::read(&command, options)?).map(drop)
+    match restart(&place, store, &command, false, GivenOptions::read(&command, options)?)? {
+        NewWorker::OfSystemd => Ok(Some(Vec::new())),
+        NewWorker::Own { started: Started::Running(_), notes } if notes.is_empty() => {
+            Ok(Some(unattended::checks(&command, place.worker()?)))
+        }
+        unusual => unusual.report(&place, &command).map(|_| None),
+    }
+}
+
+enum NewWorker {
+    OfSystemd,
+    /// With notes on what it has kept of the old worker's options.
+    Own {
+        started: Started,
+        notes: Vec<String>,
+    },
+}
+
+impl NewWorker {
+    fn report(self, place: &Place, command: &Command) -> Result<ExitCode, Failure> {
+        match self {
+            NewWorker::OfSystemd => service::print_started()?,
+            NewWorker::Own { started, notes } => {
+                started.print(place)?;
+                notes.iter().try_for_each(|note| out::print(&format!("{note}\n")))?;
+                unattended::warn(unattended::checks(command, place.worker()?));
+            }
+        }
+        Ok(ExitCode::SUCCESS)
+    }
 }
 
 fn restart(
@@ -164,7 +190,7 @@ fn restart(
     command: &Command,
     resets: bool,
     given: GivenOptions,
-) -> Result<ExitCode, Failure> {
+) -> Result<NewWorker, Failure> {
     let sets_concurrency = resets || given.has("concurrency");
     let (mut options, mut variables, mut notes) = (given.words(), Vec::new(), Vec::new());
     let typed = options.iter().cloned().chain(resets.then(|| "--reset".into())).collect();
@@ -175,7 +201,7 @@ fn restart(
             service::check_owner(pid)?;
             service::refuse_options(typed)?;
             detach(place, pid)?;
-            return service::ask("start");
+            return service::ask("start").map(|()| NewWorker::OfSystemd);
         }
         if !resets {
             let old = GivenOptions::read(command, options_of(pid)?)?;
@@ -187,15 +213,12 @@ fn restart(
         detach(place, pid)?;
     } else if service::serves(store)? {
         service::refuse_options(typed)?;
-        return service::ask("restart");
+        return service::ask("restart").map(|()| NewWorker::OfSystemd);
     }
     if sets_concurrency {
         parallel::forget(place);
     }
-    let code = start_with(place, store, options, variables)?;
-    notes.iter().try_for_each(|note| out::print(&format!("{note}\n")))?;
-    unattended::warn(unattended::checks(command, place.worker()?));
-    Ok(code)
+    Ok(NewWorker::Own { started: start(store, options, variables)?, notes })
 }
 
 impl Stop {

@@ -22,7 +22,7 @@ use crate::cli::args::submitter::shell;
 use crate::cli::args::{agent_kinds, each, environment, limits, tasks};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::queued::warn_of_hosts;
+use crate::cli::output::queued::{say_if_still_waiting, warn_of_hosts};
 use crate::cli::output::tracker::Tracker;
 
 const EXAMPLES: &str = "\
@@ -125,8 +125,11 @@ impl Edit {
         }
         let is_one = matches!(&self.tasks[..], [word] if queue.find(word).await.is_ok());
         let count = if is_one { String::new() } else { plural(changed.len(), "task") + " " };
-        if !changed.is_empty() {
+        if let Some(first) = changed.first() {
             out::print(&format!("{count}changed\n"))?;
+            if out::is_terminal() {
+                say_if_still_waiting(queue, first).await;
+            }
         }
         Ok(selection::report("changed", &skipped, &left_out))
     }

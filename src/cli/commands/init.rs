@@ -18,10 +18,11 @@ use crate::cli::args::isolation::IsolateOption;
 use crate::cli::args::settings::NetworkOption;
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::config::project::{NAME, ProjectFile};
+use crate::cli::config::project::{NAME, ProjectFile, note_not_isolated};
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::Said;
 use crate::cli::output::out;
 use crate::cli::remote::clones::Repository;
 use crate::cli::remote::{Target, laptop};
@@ -151,7 +152,12 @@ impl Init {
             None => ProjectFile::create(&directory, &text, &state_dir)?,
         }
         let shown = path.strip_prefix(root.join(subdirectory)).unwrap_or(&path);
-        out::print(&format!("wrote {}\n", harmless(&shown.to_string_lossy())))
+        out::print(&format!("wrote {}\n", harmless(&shown.to_string_lossy())))?;
+        // A trial has said that already.
+        if self.no_try && level.is_none() {
+            note_not_isolated(&Said::at(Some(state_dir), &directory));
+        }
+        Ok(())
     }
 
     /// These values have the same form in JSON and in TOML.

@@ -145,8 +145,6 @@ impl Pause {
                 )),
                 None => {}
             }
-        } else if out::is_terminal() {
-            failure::say("running tasks continue; others wait for `leasehold resume`");
         }
         Ok(ExitCode::SUCCESS)
     }

@@ -21,6 +21,7 @@ use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::{editor, selection, tasks};
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::Said;
 use crate::cli::output::queued::{
     warn_of_branches, warn_of_hosts, warn_of_size, warn_of_stored_bill, warn_of_uncommitted,
 };
@@ -146,7 +147,7 @@ impl Retry {
         {
             warn_of_stored_bill(&queue, &task).await;
             warn_of_size(&queue, &task.id).await;
-            warn_of_uncommitted();
+            warn_of_uncommitted(&Said::at(self.state.directory().ok(), ".".as_ref()));
             warn_of_branches(&queue, report.retried.iter().map(|task| &*task.new_id)).await;
         }
         let code = selection::report("retried", &report.skipped, &report.left_out);

@@ -28,9 +28,10 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
 use crate::cli::input::position::Position;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::Said;
 use crate::cli::output::out;
 use crate::cli::output::queued::{
-    NO_WORKER, print_id, say_check_and_merge, say_travel, warn_of_bill, warn_of_hosts,
+    NO_WORKER, print_id, say_travel, warn_if_unchecked, warn_of_bill, warn_of_hosts,
 };
 use crate::cli::output::text::{self, Column};
 use crate::view::tasks::command_of_schedule;
@@ -304,14 +305,8 @@ impl Add {
         // Before the store is created.
         Times::parse(&schedule.cron, &schedule.zone).map_err(Failure::Refused)?;
         let (url, config, task) = self.task(store)?;
-        let warnings = match (&self.agent, super::add::agent_in(&task)) {
-            (Some(_), _) => agent::schedule_warnings(&task),
-            (None, Some(program)) => vec![format!(
-                "warning: {0} is scheduled as a plain command, without an agent's sandbox, worktree and check: use --agent {0} PROMPT",
-                program.name
-            )],
-            (None, None) => Vec::new(),
-        };
+        let said = Said::of(&StateOption::default(), &task.settings);
+        let given = task.clone();
         let queue = connect(&url, Mode::Write, config, None)?;
         let (catch_up, overlap, jitter) = (self.catch_up, self.overlap, self.jitter);
         let schedule = NewSchedule { catch_up, overlap, jitter, ..schedule };
@@ -325,12 +320,20 @@ impl Add {
         // Only the stored task shows whether an agent gets a worktree.
         let task = queue.draft_schedule(&self.schedule).await?.1.task;
         if task.settings.worktree.is_some() {
-            say_travel(&queue, &task).await;
+            say_travel(&queue, &task, &said).await;
         }
-        say_check_and_merge(&task.settings);
+        warn_if_unchecked(&task.settings, &said);
         warn_of_bill(&queue, &task).await;
         warn_of_hosts(&queue, [&task.settings]).await;
-        warnings.iter().chain(&warning).for_each(|warning| failure::say(warning));
+        if self.agent.is_some() {
+            agent::warn_of_schedule(&given, &self.schedule, &said);
+        } else if let Some(program) = super::add::agent_in(&given) {
+            failure::warn(&format!(
+                "{0} is scheduled as a plain command, without an agent's sandbox, worktree and check: use --agent {0} PROMPT",
+                program.name
+            ));
+        }
+        warning.iter().for_each(|warning| failure::say(warning));
         report(&queue, &self.schedule, "first").await
     }
 }

@@ -9,7 +9,7 @@ use std::fs::{self, DirBuilder, OpenOptions, Permissions};
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::process::{ExitCode, Output};
+use std::process::Output;
 
 use rustix::process::{Pid, Signal, getuid, kill_process, test_kill_process};
 
@@ -155,7 +155,7 @@ impl Install {
             if old.is_some() {
                 work(self.system, "start")?;
             } else if let Some((place, options)) = background {
-                control::start(&place, store, options)?;
+                control::start(store, options, Vec::new())?.print(&place)?;
             }
             let why = why.words();
             return Err(Failure::Refused(format!("{why}; nothing has changed")));
@@ -300,15 +300,14 @@ pub(crate) fn check_owner(worker: Pid) -> Result<(), Failure> {
 }
 
 /// Lets systemd `start`, `restart` or `stop` the worker of this user.
-pub(crate) fn ask(verb: &str) -> Result<ExitCode, Failure> {
+pub(crate) fn ask(verb: &str) -> Result<(), Failure> {
     reach(false)?;
-    work(false, verb)?;
-    if verb != "stop" {
-        out::print(&format!(
-            "systemd is running the worker; its log: journalctl --user -u {NAME}\n"
-        ))?;
-    }
-    Ok(ExitCode::SUCCESS)
+    work(false, verb)
+}
+
+/// Says that systemd has started the worker.
+pub(crate) fn print_started() -> Result<(), Failure> {
+    out::print(&format!("systemd is running the worker; its log: journalctl --user -u {NAME}\n"))
 }
 
 const ALWAYS: &str = "starts at boot";

@@ -25,6 +25,7 @@ use crate::cli::args::submitter::{is_own, this_directory, traced, with_shell};
 use crate::cli::args::{agent_kinds, environment, task_args};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::Said;
 use crate::cli::output::out;
 use crate::cli::output::queued::{say_base, say_why_new_task_waits};
 use many::FromOptions;
@@ -152,6 +153,7 @@ impl Submit {
             Some(_) => environment::save(&queue, &StateOption::default(), &mut task.settings)?,
             None => None,
         };
+        let said = Said::of(&StateOption::default(), &task.settings);
         let has_worktree = task.settings.worktree.is_some();
         let may_wait = task.settings.options().on_host.is_some() || task.settings.is_held();
         let id = queue.submit(task).await;
@@ -163,7 +165,7 @@ impl Submit {
             ))
         })?;
         if has_worktree {
-            say_base(&queue, &[&id], &[]).await;
+            say_base(&queue, &[&id], &[], &said).await;
         }
         if may_wait || std::io::stderr().is_terminal() {
             say_why_new_task_waits(&queue, &id).await;

@@ -7,6 +7,7 @@ use clap::builder::Resettable;
 use clap::{Arg, Command};
 use leasehold::client::{Appended, ItemChange, ListedItem, NewBatch, TodoList};
 use leasehold::domain::spec::Seconds;
+use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::internal::{git_command, preview_new_list};
 use leasehold::preview::checkout_of;
@@ -29,12 +30,16 @@ use crate::cli::args::worktree::stacked;
 use crate::cli::config::Kind;
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::input::todo::ListFile;
+use crate::cli::link::forwarded::forwarded;
+use crate::cli::output::base::Base;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::{Fact, Said};
 use crate::cli::output::out;
 use crate::cli::output::queued::{
-    say_base, say_check_and_merge, say_why_batch_waits, warn_of_repeats,
+    say_why_batch_waits, warn_if_unchecked, warn_of_new, warn_of_repeats,
 };
 use crate::cli::output::text::{Colour, paint};
+use crate::cli::unattended;
 use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
@@ -123,6 +128,7 @@ impl Todo {
         agent::check_batch(&plan, false)?;
         let Plan { mut batch, limited, labels } = plan;
         let config = agent::rules(&self.allow)?;
+        let said = self.queueing.said(&batch.template);
 
         if options.dry_run {
             batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
@@ -130,26 +136,40 @@ impl Todo {
                 Some(queue) => queue.preview_append(&batch, None).await?.0,
                 None => preview_new_list(&batch)?,
             };
-            print_changes(&appended, &file)?;
-            say_check_and_merge(&batch.template.settings);
-            failure::say("this was a dry run, so nothing has changed");
+            print_changes(&appended, &said)?;
+            warn_if_unchecked(&batch.template.settings, &said);
+            let mut summary = Vec::from_iter(unchanged(&appended, &file));
+            summary.push("This was a dry run, so nothing has changed.".into());
+            failure::sum_up(&summary);
             return Ok(ExitCode::SUCCESS);
         }
 
         let queue = self.queueing.open_for(&url, config, &mut batch, &limited).await?;
         let appended = self.queueing.store_rows(&queue, &mut batch, &labels).await?;
-        print_changes(&appended, &file)?;
+        print_changes(&appended, &said)?;
+        let mut summary = Vec::from_iter(unchanged(&appended, &file));
         let added = added_tasks(&queue, &appended).await?;
         if !added.is_empty() {
-            agent::warnings(&batch.template).iter().for_each(|warning| failure::say(warning));
-            say_base(&queue, &added, file.path.as_slice()).await;
+            agent::warn(&batch.template, &appended.name, &said);
+            let base = warn_of_new(&queue, &added, file.path.as_slice(), &said).await;
+            summary.extend(base.map(|base| starting_from(&base, added.len())));
         }
         if appended.added.start == 1 && appended.known.is_empty() {
             warn_of_repeats(&queue, &batch, &appended.id).await;
         }
+        let has_added = !added.is_empty();
         let ids = [unfinished_tasks(&appended), added].concat();
+        if !ids.is_empty()
+            && let Some(mut checks) =
+                start_if_none(&queue, store, state, &self.queueing.locks, command).await?
+        {
+            // New tasks have had their own warning of a bill.
+            checks.retain(|(name, _)| !has_added || *name != unattended::BILLING);
+            unattended::problems(checks).iter().for_each(|problem| said.warn_once(problem));
+            summary.push("Started a worker.".into());
+        }
+        failure::sum_up(&summary);
         if let Some(first) = ids.first() {
-            start_if_none(&queue, store, state, &self.queueing.locks, command).await?;
             say_why_batch_waits(&queue, first, &appended.name).await;
         }
         self.queueing.finish_rows(&queue, ids).await
@@ -244,24 +264,47 @@ fn source(root: &Path, file: &ListFile) -> Result<String, Failure> {
     Ok(format!("{host}:{}:{}:{}", root.display(), branch.trim(), file.identity()?))
 }
 
-fn print_changes(appended: &Appended, file: &ListFile) -> Result<(), Failure> {
+fn print_changes(appended: &Appended, said: &Said) -> Result<(), Failure> {
     let changes = &appended.list;
     out::print(&table(&changes.items))?;
-    if changes.items.is_empty() {
-        let state = match appended.known.len() {
-            0 => "has no open items".into(),
-            count => format!("has nothing new: {} queued before", plural(count, "item")),
-        };
-        failure::say(&format!("{} {state}", file.name));
-    }
-    if changes.passed_over > 0 {
+    // A call that changes nothing was probably meant to queue something, so it gets every reason why it has not.
+    let needs_reasons = changes.items.is_empty();
+    let counts = Vec::from_iter(1..=changes.passed_over);
+    let new_notes = said.news(&counts, |&count| Fact::Notes { batch: &appended.name, count });
+    if !new_notes.is_empty() || needs_reasons && !counts.is_empty() {
         failure::say(&format!(
             "passed over {} without a checkbox; add [ ] to queue one",
             plural(changes.passed_over, "bullet")
         ));
     }
-    appended.warnings().iter().for_each(|warning| failure::say(warning));
+    let new_rows = said.news(&appended.known, |row| Fact::Item {
+        task: &row.task.id,
+        status: row.status.map(Status::as_str),
+        is_discarded: row.is_discarded,
+        needs_reply: row.needs_reply,
+    });
+    let mut shown = appended.clone();
+    if !needs_reasons {
+        shown.known = new_rows.into_iter().cloned().collect();
+    }
+    shown.warnings().iter().for_each(|warning| failure::say(warning));
     Ok(())
+}
+
+/// The sentence that stands for the items if none has changed.
+fn unchanged(appended: &Appended, file: &ListFile) -> Option<String> {
+    let state = match appended.known.len() {
+        0 => "has no open items".into(),
+        count => format!("has nothing new: {} queued before", plural(count, "item")),
+    };
+    appended.list.items.is_empty().then(|| format!("{} {state}.", file.name))
+}
+
+/// Such as `They start from main.`
+fn starting_from(base: &Base, count: usize) -> String {
+    let subject = if count == 1 { "It starts" } else { "They start" };
+    let place = forwarded().map(|this| format!(" on {}", this.laptop.host)).unwrap_or_default();
+    format!("{subject}{place} from {}.", base.in_words())
 }
 
 /// One line for each item, such as `+ todo.9  Add naturalrate()  after todo.8`.

@@ -13,9 +13,9 @@ use leasehold::domain::describe::quoted;
 use leasehold::domain::nearest::hint;
 use leasehold::domain::notation::excerpt;
 use leasehold::domain::spec::Words;
-use leasehold::internal::{Exposed, checks_directory, set_project_check};
+use leasehold::internal::{Exposed, set_project_check};
 use leasehold::preview::checkout_of;
-use leasehold::types::{Access, Isolation, Network, TaskSettings};
+use leasehold::types::{Isolation, Network, TaskSettings};
 use regex_lite::Regex;
 use toml::Value;
 
@@ -26,6 +26,7 @@ use crate::cli::args::store::StateOption;
 use crate::cli::link::forwarded::{forwarded, on_laptop};
 use crate::cli::link::messages::digest;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::{Fact, Said};
 use crate::view::merges::has_check;
 
 pub(crate) const NAME: &str = ".leasehold.toml";
@@ -342,18 +343,8 @@ impl ProjectFile {
 }
 
 /// Says once for each repository that the checks of its agents could be isolated.
-pub(crate) fn note_if_not_isolated(settings: &TaskSettings, state: &StateOption) {
-    let applies = has_check(settings)
-        && settings.access() == Some(Access::Edit)
-        && settings.options().isolate.is_none();
-    let Some((cwd, state_dir)) =
-        settings.cwd.as_ref().filter(|_| applies).zip(state.directory().ok())
-    else {
-        return;
-    };
-    let directory = checks_directory(&state_dir, cwd.as_ref());
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(&directory);
-    if created.and_then(|()| fs::File::create_new(directory.join("noted"))).is_ok() {
+pub(crate) fn note_not_isolated(said: &Said) {
+    if said.is_news(Fact::NotIsolated) {
         failure::say(&format!(
             "note: the check runs the agent's code with your privileges; to prevent that, use --isolate, or `isolate = \"strict\"` in {NAME}"
         ));

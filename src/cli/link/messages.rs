@@ -8,6 +8,8 @@ use std::io;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
+use crate::cli::uncommitted::Uncommitted;
+
 pub(crate) const PROTOCOL: u32 = 1;
 /// The argument that makes this program the box's end of a link. The beginning of its input may follow, in Base64.
 pub(crate) const RELAY: &str = "--relay";
@@ -98,6 +100,8 @@ pub(crate) struct Laptop {
     /// Whether standard input is a file or a pipe.
     pub has_input: bool,
     pub has_uncommitted: bool,
+    /// Which files those are. Earlier versions do not send them.
+    pub uncommitted: Option<Uncommitted>,
     /// The paths in the task's command that exist on the laptop.
     pub paths: Vec<String>,
     /// The names of the laptop's variables that the task may expect, without their values.

@@ -128,6 +128,13 @@ pub(crate) fn say(reason: &str) {
     let _ = writeln!(line::erase(), "leasehold: {}", harmless(reason));
 }
 
+/// Whole sentences on standard error, below a result that they sum up.
+pub(crate) fn sum_up(sentences: &[String]) {
+    if !sentences.is_empty() {
+        let _ = writeln!(line::erase(), "{}", harmless(&sentences.join(" ")));
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::process::Command;

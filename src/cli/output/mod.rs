@@ -1,5 +1,6 @@
 //! What the program prints: results, errors, help and logs.
 
+pub(crate) mod base;
 pub(crate) mod batch;
 pub(crate) mod compat;
 pub(crate) mod cost;
@@ -9,6 +10,7 @@ pub(crate) mod guesses;
 pub(crate) mod help;
 pub(crate) mod line;
 pub(crate) mod logging;
+pub(crate) mod once;
 pub(crate) mod out;
 pub(crate) mod outline;
 pub(crate) mod pager;

@@ -3,29 +3,30 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use leasehold::client::{NewBatch, StuckTask};
+use leasehold::client::{NewBatch, StuckTask, TaskRef};
 use leasehold::domain::batch::task_name;
 use leasehold::domain::describe::quoted;
 use leasehold::domain::gpus::VISIBLE_DEVICES;
 use leasehold::domain::limit::used;
+use leasehold::domain::secret::masked;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::{self, Origin};
-use leasehold::internal::{
-    SIZE, abridged, displaced_branch, has_uncommitted, merged_branches, size_warnings,
-};
+use leasehold::domain::worktree;
+use leasehold::internal::{Caveat, SIZE, abridged, caveats, displaced_branch, size_warnings};
 use leasehold::store::Run;
 use leasehold::types::Access;
-use leasehold::{NewTask, Queue, preview};
+use leasehold::{NewTask, Queue};
 
+use super::base::{Base, left_on};
 use super::failure::{self, Failure};
+use super::once::{Fact, Said};
 use super::out;
 use crate::cli::args::billing;
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::view::merges::{destination, has_check};
+use crate::view::reasons::reasons;
 
 pub(crate) const NO_WORKER: &str = "no worker is running: start one with `leasehold start`";
 /// How many new tasks are checked for a taken branch name. Each one runs git.
@@ -98,85 +99,85 @@ pub(crate) async fn warn_of_stored_bill(queue: &Queue, task: &Run) {
     }
 }
 
-/// Prints the base commit of new tasks' worktrees on a terminal. Also warns about missing files and unexpected billing.
-/// `inputs` are the files that the command has read, which need no commit.
-pub(crate) async fn say_base(queue: &Queue, ids: &[impl AsRef<str>], inputs: &[PathBuf]) {
+/// Prints the warnings about new tasks, and their base. `inputs` are the files that the command has read, which need no commit.
+pub(crate) async fn say_base(
+    queue: &Queue,
+    ids: &[impl AsRef<str>],
+    inputs: &[PathBuf],
+    said: &Said,
+) {
+    if let Some(base) = warn_of_new(queue, ids, inputs, said).await {
+        base.say(said);
+    }
+}
+
+/// As [`say_base`], but returns the base. Tasks without a worktree have none, and neither have those that build on another task.
+pub(crate) async fn warn_of_new(
+    queue: &Queue,
+    ids: &[impl AsRef<str>],
+    inputs: &[PathBuf],
+    said: &Said,
+) -> Option<Base> {
     let queue = &abridged(queue);
-    let Some(id) = ids.first().map(AsRef::as_ref) else { return };
-    let Ok(task) = queue.task(id).await else { return };
+    let task = queue.task(ids.first()?.as_ref()).await.ok()?;
     warn_of_stored_bill(queue, &task).await;
     if let Some(this) = forwarded()
         && let Ok(stored) = queue.stored_task(&task).await
     {
-        warn_of_laptop(this, &task, &stored.settings);
+        warn_of_laptop(this, &task, &stored.settings, said);
     }
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
-        warn_of_uncommitted();
-        let warning = queue.checkout_warning(&task).await;
-        return warning.iter().flatten().for_each(|warning| failure::warn(warning));
+        warn_of_uncommitted(said);
+        queue.checkout_warning(&task).await.iter().flatten().for_each(|it| failure::warn(it));
+        return None;
     }
-    let Ok(task) = queue.stored_task(&task).await else { return };
+    let task = queue.stored_task(&task).await.ok()?;
     // A worker's clone gets nothing from this checkout or this shell.
-    if !say_travel(queue, &task).await {
-        preview::warnings(&task.settings).iter().for_each(|warning| failure::warn(warning));
+    if !say_travel(queue, &task, said).await {
+        warn_of_worktree(&task.settings, said);
     }
     let NewTask { settings, .. } = task;
-    say_check_and_merge(&settings);
+    warn_if_unchecked(&settings, said);
     warn_of_branches(queue, ids.iter().map(AsRef::as_ref)).await;
-    let is_new = settings.reply_to().is_none();
+    if settings.reply_to().is_some() {
+        return None;
+    }
     let is_stacked = settings.options().stack;
-    if let Some(base) =
-        settings.worktree.as_ref().and_then(|it| it.base_task.as_ref()).filter(|_| is_new)
-    {
-        queue.base_task_warning(base).await.iter().flatten().for_each(|it| failure::warn(it));
+    let tree = settings.worktree?;
+    if let Some(other) = &tree.base_task {
+        queue.base_task_warning(other).await.iter().flatten().for_each(|it| failure::warn(it));
+        return None;
     }
-    let options = settings.worktree.filter(|options| is_new && options.base_task.is_none());
-    let Some(origin) = options.and_then(|options| options.origin) else { return };
-    let base = if is_stacked {
-        newest_code(queue, &origin, ids).await
-    } else {
-        format!("{} ({:.7})", origin.name, origin.commit)
-    };
-    let is_dirty = || {
-        origin.has_uncommitted
-            && (inputs.is_empty() || has_uncommitted(origin.repository.as_ref(), inputs))
-    };
-    if forwarded().map_or_else(is_dirty, |this| this.laptop.has_uncommitted) {
-        failure::say(&format!(
-            "warning: the worktree starts from {base}, without your uncommitted changes"
-        ));
-    } else if is_stacked {
-        failure::say(&format!("the work starts from {base}"));
-    } else if out::is_terminal() {
-        failure::say(&format!("it runs in a worktree that starts from {base}"));
-    }
+    let base = Base::new(tree.origin?, inputs, said);
+    Some(if is_stacked { base.stacked(queue, ids).await } else { base })
 }
 
-/// Such as `main and the 2 results that you have not taken`.
-async fn newest_code(queue: &Queue, origin: &Origin, new_ids: &[impl AsRef<str>]) -> String {
-    let branches = merged_branches(queue).await.unwrap_or_default();
-    let own = branches.iter().find(|branch| branch.base_branch == origin.name);
-    // A quick worker may have merged the new tasks already.
-    let is_new = |id: &str| new_ids.iter().any(|new| new.as_ref() == id);
-    let results = own.iter().flat_map(|branch| &branch.results);
-    match results.filter(|result| !is_new(&result.task)).count() {
-        0 => origin.name.clone(),
-        count => {
-            format!("{} and the {} that you have not taken", origin.name, plural(count, "result"))
+/// Warns of what the task may miss in its worktree.
+pub(crate) fn warn_of_worktree(settings: &TaskSettings, said: &Said) {
+    for caveat in caveats(settings) {
+        match caveat {
+            Caveat::Hazard(text) => failure::warn(&text),
+            Caveat::Standing(text) => said.warn_once(&text),
         }
     }
 }
 
 /// Locally, a task without a worktree sees the user's uncommitted changes. On a box it does not.
-pub(crate) fn warn_of_uncommitted() {
-    if let Some(this) = forwarded().filter(|this| this.laptop.has_uncommitted) {
-        let host = &this.laptop.host;
-        failure::warn(&format!("{host} has your last commit, without your uncommitted changes"));
+pub(crate) fn warn_of_uncommitted(said: &Said) {
+    if let Some(Forwarded { laptop, .. }) = forwarded()
+        && let Some(missing) = left_on(laptop, said)
+    {
+        failure::warn(&format!("{} has your last commit, without {missing}", laptop.host));
     }
 }
 
 /// On a box, warns of the laptop's files and variables that a new task seems to need.
-fn warn_of_laptop(Forwarded { laptop, root, .. }: &Forwarded, task: &Run, settings: &TaskSettings) {
+fn warn_of_laptop(
+    Forwarded { laptop, root, .. }: &Forwarded,
+    task: &Run,
+    settings: &TaskSettings,
+    said: &Said,
+) {
     let host = &laptop.host;
     if let Some(path) = laptop.paths.iter().find(|path| !Path::new(path).exists()) {
         let advice = match path.starts_with('/') {
@@ -189,6 +190,10 @@ fn warn_of_laptop(Forwarded { laptop, root, .. }: &Forwarded, task: &Run, settin
     names.retain(|name| {
         std::env::var_os(name).is_none() && (settings.gpus.is_none() || *name != VISIBLE_DEVICES)
     });
+    // A command may depend on them. For an agent they are merely what the shell happens to have.
+    if settings.agent.is_some() {
+        names = said.news(&names, |name| Fact::Variable(name)).into_iter().copied().collect();
+    }
     if let [first, ..] = names[..] {
         let names = names.join(", ");
         failure::warn(&format!(
@@ -206,9 +211,11 @@ fn warn_of_laptop(Forwarded { laptop, root, .. }: &Forwarded, task: &Run, settin
 }
 
 /// Says what a task will get in a worker's own clone. Returns whether it can only run in one.
-pub(crate) async fn say_travel(queue: &Queue, task: &NewTask) -> bool {
+pub(crate) async fn say_travel(queue: &Queue, task: &NewTask, said: &Said) -> bool {
     let travel = queue.travel_notes(task).await.unwrap_or_default();
-    travel.place.iter().for_each(|place| failure::say(place));
+    if let Some(place) = travel.place.filter(|place| said.is_news(Fact::Caveat(place))) {
+        failure::say(&place);
+    }
     let directory = task.settings.cwd.as_ref().filter(|_| travel.lacks_setup);
     if let Some(file) = directory.and_then(|it| ProjectFile::with_setup(it.as_ref())) {
         failure::warn(&format!(
@@ -250,18 +257,19 @@ pub(crate) fn warn_of_no_check(settings: &TaskSettings) {
     }
 }
 
-/// Warns of a missing check, and names the branch that a task will be merged into.
-pub(crate) fn say_check_and_merge(settings: &TaskSettings) {
+/// Warns if the result will be merged without a check. The report marks each such result, so a habit is mentioned once.
+pub(crate) fn warn_if_unchecked(settings: &TaskSettings, said: &Said) {
     warn_of_no_check(settings);
-    if let Some(branch) = destination(settings) {
-        let check = if has_check(settings) {
-            " if the checks pass"
-        } else if settings.agent.is_some() {
-            ", not checked: it has no --check, and `leasehold init` finds one for the project"
-        } else {
-            ", not checked: it has no --check"
+    let Some(branch) = destination(settings) else { return };
+    let is_checked = has_check(settings);
+    if said.is_news(Fact::Merging { is_checked }) && !is_checked {
+        let advice = match settings.agent {
+            Some(_) => ", and `leasehold init` finds one for the project",
+            None => "",
         };
-        failure::say(&format!("the result will be merged into {branch}{check}"));
+        failure::warn(&format!(
+            "the result will be merged into {branch}, not checked: it has no --check{advice}"
+        ));
     }
 }
 
@@ -292,6 +300,23 @@ pub(crate) async fn say_why_new_task_waits(queue: &Queue, id: &str) {
 /// Warns if no worker has the CPUs or the memory of a stored task, or if its memory is not enforced.
 pub(crate) async fn warn_of_size(queue: &Queue, id: &str) {
     size_warnings(queue, id).await.iter().flatten().for_each(|warning| failure::warn(warning));
+}
+
+/// Says what a task is waiting for after an edit, which was often meant to start it.
+pub(crate) async fn say_if_still_waiting(queue: &Queue, edited: &TaskRef) {
+    let queue = &abridged(queue);
+    let found = queue.why(&edited.id).await.unwrap_or_default();
+    let Ok(task) = queue.task(&edited.id).await else { return };
+    let is_waiting = matches!(
+        task.state(),
+        Some(Status::Queued | Status::RetryWait | Status::WaitingDependency)
+    );
+    if is_waiting
+        && found.iter().any(|finding| finding.blocks)
+        && let [Some(reason)] = &reasons(None, [&task], vec![found])[..]
+    {
+        failure::say(&masked(&format!("{edited} is still waiting: {reason}")));
+    }
 }
 
 /// Names the earlier work that needs the user before any of these tasks can start.

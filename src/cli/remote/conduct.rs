@@ -46,11 +46,16 @@ impl<'a> Call<'a> {
         matches!(verb, "demo" | "completions" | "man" | "park") || verb.ends_with("-bridge")
     }
 
-    /// Whether a line on standard error names the machine.
+    /// Whether a line on standard error names the machine. Only an answer about a whole queue or machine could be mistaken for
+    /// one about another.
     pub(super) fn shows_queue(self) -> bool {
+        let is_about_all = matches!(
+            self.verb(),
+            "status" | "list" | "report" | "workers" | "doctor" | "config" | "worker" | "serve"
+        );
         // Programs read the standard error of the worker that they start.
         let is_for_program = self.has("child") || self.has("background") || self.has("supervised");
-        !(self.uses_no_queue() || is_for_program || self.has("json") || self.verb() == "mcp")
+        is_about_all && !is_for_program && !self.has("json")
     }
 
     /// Whether its environment becomes that of a worker.

@@ -48,7 +48,7 @@ pub(crate) fn target(store: &StoreOption, matches: &ArgMatches) -> Result<Option
     let Some(host) = repository.remembered_host()? else { return Ok(None) };
     let call = Call(matches);
     if store.local || call.needs_named_host() {
-        if call.shows_queue() && !IS_CLIENT {
+        if !store.local && call.shows_queue() && !IS_CLIENT {
             failure::say(&format!("queue on this machine, not on {host}"));
         }
         return Ok(None);

@@ -301,55 +301,73 @@ impl Project {
     }
 
     /// What the submitter of a task with these commands should know.
-    pub(in crate::worktree) fn warnings(&self, check: Option<&str>, setup: &str) -> Vec<String> {
-        let mut warnings =
-            Vec::from_iter(ECOSYSTEMS.iter().filter_map(|it| it.warning(&self.checkout)));
-        warnings.extend(self.ambiguous_variables());
+    pub(in crate::worktree) fn caveats(&self, check: Option<&str>, setup: &str) -> Vec<Caveat> {
+        let of_ecosystems = ECOSYSTEMS.iter().filter_map(|it| it.warning(&self.checkout));
+        let mut caveats =
+            Vec::from_iter(of_ecosystems.chain(self.ambiguous_variables()).map(Caveat::Hazard));
         if ["conda install", "mamba install", "conda env update"]
             .iter()
             .any(|verb| setup.contains(verb))
         {
-            warnings.push("the setup changes your own conda environment; only pip and uv install into the worktree's".into());
+            caveats.push(Caveat::Hazard("the setup changes your own conda environment; only pip and uv install into the worktree's".into()));
         }
         if let Some(venv) = python::named_venvs(self, setup)
             .pop()
             .filter(|_| self.with_scripts(setup).contains("uv "))
         {
-            warnings.push(format!(
+            caveats.push(Caveat::Hazard(format!(
                 "uv in the setup may change your own {}; {ACTIVATE}",
                 venv.display()
-            ));
+            )));
         }
-        let Some(check) = check else { return warnings };
-        warnings.extend(python::environment_manager(check).map(|tool| {
-            format!("{tool} creates its environments again in each worktree, which needs the network, and --network for an agent; to work offline, run the tests from an existing environment")
+        let Some(check) = check else { return caveats };
+        caveats.extend(python::environment_manager(check).map(|tool| {
+            Caveat::Standing(format!("{tool} creates its environments again in each worktree, which needs the network, and --network for an agent; to work offline, run the tests from an existing environment"))
         }));
         let has_install = !setup.is_empty() && (self.is_mirror() || !setup.contains(INSTALLED));
-        warnings.extend(self.outdated().filter(|_| !has_install).map(|names| {
-            let effect = if setup.is_empty() {
-                "the check may fail"
-            } else {
-                "each worktree installs again"
+        caveats.extend(self.outdated().filter(|_| !has_install).map(|names| {
+            let lacks = |effect| {
+                format!("your checkout lacks its dependency {names}, so {effect}; install it there")
             };
-            format!("your checkout lacks its dependency {names}, so {effect}; install it there")
+            if setup.is_empty() {
+                Caveat::Hazard(lacks("the check may fail"))
+            } else {
+                Caveat::Standing(lacks("each worktree installs again"))
+            }
         }));
         let included = include::named(&Git::at(&self.checkout.root), &self.checkout.root, true);
         let builds = self.tied_builds(included.unwrap_or_default());
-        warnings.extend(listed(builds.iter().map(|build| build.display())).map(|names| {
-            format!("{names} is not copied, although .worktreeinclude names it, since it would build your checkout; configure it in the check, as in `cmake -B build`")
+        caveats.extend(listed(builds.iter().map(|build| build.display())).map(|names| {
+            Caveat::Standing(format!("{names} is not copied, although .worktreeinclude names it, since it would build your checkout; configure it in the check, as in `cmake -B build`"))
         }));
         let doubts = self.lasting_doubts(&self.checkout, check, None);
         let reinstalls = [setup, check].iter().any(|command| command.contains("pip install"));
         let doubts = doubts.filter(|(_, remedy)| !(reinstalls && *remedy == REINSTALL));
-        warnings.extend(doubts.map(|(doubt, remedy)| format!("{doubt}; {remedy}")));
+        caveats.extend(doubts.map(|(doubt, remedy)| Caveat::Hazard(format!("{doubt}; {remedy}"))));
         let outputs =
             self.builds(&self.checkout).into_iter().map(|build| build.output.display().to_string());
         let rebuilds =
             ["build", "maturin develop", "pip install"].iter().any(|verb| check.contains(verb));
-        warnings.extend(listed(outputs).filter(|_| !rebuilds).map(|names| {
-            format!("the worktree gets your build of {names}, which an edit can make stale; if the tests use it, rebuild it in the check")
+        caveats.extend(listed(outputs).filter(|_| !rebuilds).map(|names| {
+            Caveat::Standing(format!("the worktree gets your build of {names}, which an edit can make stale; if the tests use it, rebuild it in the check"))
         }));
-        warnings
+        caveats
+    }
+}
+
+/// A warning about a worktree.
+#[derive(Debug)]
+pub enum Caveat {
+    /// The task may fail, pass on the wrong code or change the user's files.
+    Hazard(String),
+    /// How the project works in a worktree. It may well be harmless.
+    Standing(String),
+}
+
+impl Caveat {
+    pub(in crate::worktree) fn into_text(self) -> String {
+        let (Caveat::Hazard(text) | Caveat::Standing(text)) = self;
+        text
     }
 }
 

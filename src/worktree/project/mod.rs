@@ -32,6 +32,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 pub(crate) use changes::Role;
+pub use doubts::Caveat;
 pub(super) use doubts::Watch;
 pub(super) use files::mark_unread;
 pub use manifests::{MIRRORS_MARK, lacks_packages};

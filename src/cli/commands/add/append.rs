@@ -34,8 +34,9 @@ impl QueueOptions {
         if let Some(first) = added.first() {
             let stored = queue.batch(&appended.id).await?;
             queue.chain_warning(&stored).await.iter().flatten().for_each(|it| failure::warn(it));
-            self.advise(&queue, &batch).await;
-            say_base(&queue, &added, &self.batch.files()).await;
+            let said = self.said(&batch.template);
+            self.advise(&queue, &batch, &said).await;
+            say_base(&queue, &added, &self.batch.files(), &said).await;
             say_why_batch_waits(&queue, first, &stored.name).await;
         }
         if appended.added.start == 1 && appended.known.is_empty() {

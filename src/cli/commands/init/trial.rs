@@ -18,6 +18,7 @@ use super::plan::Plan;
 use super::proof::{Proof, Rank};
 use crate::cli::config::project::NAME;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::{Fact, Said};
 use crate::cli::output::out;
 use crate::view::harmless::{Terminal, harmless, last_redraw};
 
@@ -172,6 +173,10 @@ impl<'a> Trials<'a> {
         let (plan, level, warnings) =
             best.ok_or_else(|| nothing_written(&problem.unwrap_or_default()))?;
         warnings.iter().for_each(|warning| failure::warn(warning));
+        // The first tasks need not repeat what the trial has shown.
+        let said = Said::at(Some(self.state_dir.into()), self.directory);
+        said.remember(warnings.iter().map(|warning| Fact::Caveat(warning)));
+        said.remember(level.is_none().then_some(Fact::NotIsolated));
         let mut rest = plans[0].parts.clone();
         rest.retain(|part| {
             !plan.parts.iter().any(|it| {

@@ -19,7 +19,7 @@ use leasehold::domain::task::SubmitRules;
 use leasehold::environment::Snapshot;
 use leasehold::internal::{Meter, Stage};
 use leasehold::types::Network;
-use leasehold::{Config, Error, NewTask, Queue, Spec, preview};
+use leasehold::{Config, Error, NewTask, Queue, Spec};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 use super::lines::Step;
@@ -33,8 +33,10 @@ use crate::cli::args::{agent_kinds, environment};
 use crate::cli::config::project::{Merging, ProjectFile};
 use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::once::Said;
 use crate::cli::output::queued::{
-    branch_warning, say_check_and_merge, warn_of_bill, warn_of_hosts, warn_of_no_check,
+    branch_warning, warn_if_unchecked, warn_of_bill, warn_of_hosts, warn_of_no_check,
+    warn_of_worktree,
 };
 use crate::cli::output::tracker::Tracker;
 
@@ -470,14 +472,10 @@ fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, F
             task.settings.network() == Network::Off,
             task.settings.options().merge,
         )) {
-            say_check_and_merge(&task.settings);
-            let doubts = preview::warnings(&task.settings)
-                .into_iter()
-                .map(|doubt| format!("warning: {doubt}"));
-            agent_kinds::warnings(task)
-                .into_iter()
-                .chain(doubts)
-                .for_each(|warning| failure::say(&warning));
+            let said = Said::of(&StateOption::default(), &task.settings);
+            warn_if_unchecked(&task.settings, &said);
+            agent_kinds::warn(task, &said);
+            warn_of_worktree(&task.settings, &said);
         }
         let settings = &mut task.settings;
         if is_private {

@@ -17,6 +17,7 @@ use super::{AGREED, Change, HEADS, Offer, References, Step, is_ours, objects, sh
 use crate::cli::link::messages::{digest, random_id};
 use crate::cli::link::{Channel, Talk};
 use crate::cli::remote::clones::{create_private, save};
+use crate::cli::uncommitted::Uncommitted;
 
 /// The user's references and `HEAD`, as they last came from the laptop.
 const RECEIVED: &str = "refs/leasehold/received/";
@@ -46,6 +47,7 @@ pub(crate) struct Mirrored {
     /// The branch that was checked out before, if another one is now.
     pub left_branch: Option<String>,
     pub has_uncommitted: bool,
+    pub uncommitted: Option<Uncommitted>,
     pub approved: Vec<String>,
 }
 
@@ -144,7 +146,12 @@ impl Checkout {
         let mut mirrored = only_ours(own);
         mirrored.retain(|name, _| name.starts_with(HEADS));
         self.remember(&memory, &Memory { mirrored, ..memory.clone() })?;
-        Ok(Mirrored { has_uncommitted: offer.has_uncommitted, approved: offer.approved, ..found })
+        Ok(Mirrored {
+            has_uncommitted: offer.has_uncommitted,
+            uncommitted: offer.uncommitted,
+            approved: offer.approved,
+            ..found
+        })
     }
 
     fn memory(&self) -> Option<Memory> {

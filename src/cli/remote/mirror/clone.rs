@@ -16,6 +16,7 @@ use crate::cli::input::paths::home;
 use crate::cli::link::messages::digest;
 use crate::cli::link::{Channel, Talk};
 use crate::cli::remote::clones::Repository;
+use crate::cli::uncommitted::Uncommitted;
 
 const MERGED: &str = "refs/heads/leasehold-merged/";
 /// Its reflog keeps the commits of the branches that the box has deleted.
@@ -173,13 +174,11 @@ fn with_checkout(
     offer.uses_lfs = objects::uses_lfs(git);
     let inputs =
         inputs.iter().filter_map(|input| git.0.join(subdirectory).join(input).canonicalize().ok());
-    let inputs = inputs.filter_map(|path| {
-        Some(format!(":(exclude,literal){}", path.strip_prefix(&git.0).ok()?.to_str()?))
-    });
-    let others = Vec::from_iter(inputs.chain([format!(":(exclude,glob)**/{NAME}")]));
-    let status = ["status", "--porcelain", "--untracked-files=normal", "--", "."].into_iter();
-    offer.has_uncommitted =
-        !git.run(&Vec::from_iter(status.chain(others.iter().map(String::as_str))))?.is_empty();
+    let status = Uncommitted::arguments(&git.0, &Vec::from_iter(inputs));
+    let uncommitted =
+        Uncommitted::parse(&git.run(&Vec::from_iter(status.iter().map(String::as_str)))?);
+    offer.has_uncommitted = !uncommitted.is_empty();
+    offer.uncommitted = Some(uncommitted);
     let state_dir = StateOption::default().directory().unwrap_or_default();
     for path in offer.files.keys().map(|path| git.0.join(path)).filter(|it| it.ends_with(NAME)) {
         let file = ProjectFile::find(&path.with_file_name("")).ok().flatten();

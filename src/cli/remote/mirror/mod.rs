@@ -17,6 +17,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::cli::uncommitted::Uncommitted;
+
 pub(super) use git::PATH;
 
 /// Commits by the full names of their references.
@@ -84,6 +86,7 @@ struct Offer {
     files: BTreeMap<String, Option<String>>,
     uses_lfs: bool,
     has_uncommitted: bool,
+    uncommitted: Option<Uncommitted>,
     approved: Vec<String>,
 }
 

@@ -333,7 +333,9 @@ impl Session {
             replaced.insert(name.clone(), old.and_then(|old| old.into_string().ok()));
         }
         let (mut laptop, left_branch) = (laptop.clone(), mirrored.left_branch);
-        (laptop.has_uncommitted, laptop.approved) = (mirrored.has_uncommitted, mirrored.approved);
+        laptop.has_uncommitted = mirrored.has_uncommitted;
+        laptop.uncommitted = mirrored.uncommitted;
+        laptop.approved = mirrored.approved;
         let forwarded = Forwarded {
             laptop,
             root: root.unwrap_or_else(|| place.clone()),

@@ -1,0 +1,54 @@
+//! The files of a checkout that no commit has as they are, and that a worktree or a box therefore lacks.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use leasehold::internal::git_command;
+use serde::{Deserialize, Serialize};
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Uncommitted {
+    /// Files that git knows. Paths start at the root of the checkout.
+    pub changed: Vec<String>,
+    /// Files and whole directories that it neither knows nor ignores.
+    pub untracked: Vec<String>,
+}
+
+impl Uncommitted {
+    /// The arguments of git, to run at the root. `inputs` are the files that the command has read, which need no commit.
+    pub(crate) fn arguments(root: &Path, inputs: &[PathBuf]) -> Vec<String> {
+        let status = ["status", "--porcelain", "-z", "--no-renames", "--untracked-files=normal"];
+        // The project file is read from the checkout too.
+        let paths = ["--", ".", ":(exclude,glob)**/.leasehold.toml"];
+        let inputs = inputs.iter().filter_map(|path| path.strip_prefix(root).ok()?.to_str());
+        let excluded = inputs.map(|path| format!(":(exclude,literal){path}"));
+        status.into_iter().chain(paths).map(str::to_owned).chain(excluded).collect()
+    }
+
+    /// Reads what git prints for those arguments.
+    pub(crate) fn parse(output: &str) -> Uncommitted {
+        let mut files = Uncommitted::default();
+        for entry in output.split_terminator('\0') {
+            match entry.split_at_checked(3) {
+                Some(("?? ", path)) => files.untracked.push(path.into()),
+                Some((_, path)) => files.changed.push(path.into()),
+                None => {}
+            }
+        }
+        files
+    }
+
+    pub(crate) fn read(root: &Path, inputs: &[PathBuf]) -> io::Result<Uncommitted> {
+        let mut git = git_command(root, None).map_err(|why| io::Error::other(why.to_string()))?;
+        let output = git.args(Uncommitted::arguments(root, inputs)).output()?;
+        if !output.status.success() {
+            return Err(io::Error::other(String::from_utf8_lossy(&output.stderr).into_owned()));
+        }
+        Ok(Uncommitted::parse(&String::from_utf8_lossy(&output.stdout)))
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.changed.is_empty() && self.untracked.is_empty()
+    }
+}
