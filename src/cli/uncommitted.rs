@@ -6,6 +6,9 @@ use std::path::{Path, PathBuf};
 use leasehold::internal::git_command;
 use serde::{Deserialize, Serialize};
 
+/// A forwarded command gets the names in a variable, and Linux limits that to 128 KiB.
+const MAX_SENT_BYTES: usize = 16 * 1024;
+
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Uncommitted {
@@ -46,6 +49,12 @@ impl Uncommitted {
             return Err(io::Error::other(String::from_utf8_lossy(&output.stderr).into_owned()));
         }
         Ok(Uncommitted::parse(&String::from_utf8_lossy(&output.stdout)))
+    }
+
+    /// Whether a laptop may send these names to its box.
+    pub(crate) fn can_travel(&self) -> bool {
+        let names = self.changed.iter().chain(&self.untracked);
+        names.map(String::len).sum::<usize>() <= MAX_SENT_BYTES
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -100,7 +100,7 @@ pub(crate) struct Laptop {
     /// Whether standard input is a file or a pipe.
     pub has_input: bool,
     pub has_uncommitted: bool,
-    /// Which files those are. Earlier versions do not send them.
+    /// Which files those are. Absent if they are too many, or the laptop has an earlier version.
     pub uncommitted: Option<Uncommitted>,
     /// The paths in the task's command that exist on the laptop.
     pub paths: Vec<String>,

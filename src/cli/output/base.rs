@@ -83,7 +83,7 @@ pub(crate) fn left_on(laptop: &Laptop, said: &Said) -> Option<String> {
 }
 
 /// An edit is named every time, since the task would work on old code. Scratch files stay for weeks, so each is named once.
-/// `files` is absent if git has failed, or a laptop has an earlier version.
+/// `files` is absent if git has failed, or a laptop has not sent the names.
 fn worth_naming(files: Option<&Uncommitted>, said: &Said) -> Option<String> {
     let Some(files) = files else { return Some("your uncommitted changes".into()) };
     let untracked = said.news(&files.untracked, |path| Fact::Untracked(path));

@@ -178,7 +178,7 @@ fn with_checkout(
     let uncommitted =
         Uncommitted::parse(&git.run(&Vec::from_iter(status.iter().map(String::as_str)))?);
     offer.has_uncommitted = !uncommitted.is_empty();
-    offer.uncommitted = Some(uncommitted);
+    offer.uncommitted = Some(uncommitted).filter(Uncommitted::can_travel);
     let state_dir = StateOption::default().directory().unwrap_or_default();
     for path in offer.files.keys().map(|path| git.0.join(path)).filter(|it| it.ends_with(NAME)) {
         let file = ProjectFile::find(&path.with_file_name("")).ok().flatten();
