@@ -68,7 +68,7 @@ fn neither_a_dry_run_nor_a_refusal_uses_up_the_note_on_isolation() {
 fn after_init_an_evening_has_one_line_besides_its_items() {
     in_repo(|repo| {
         assert_has(repo.says(0, &["init", "--no-try", "--check", "true"]), NOT_ISOLATED);
-        let monday = "- [ ] ; touch 1\n- [ ] ; touch 2\n";
+        let monday = "* [ ] ; touch 1\n* [ ] ; touch 2\n";
         let said = repo.evening(monday, &[]);
         repo.run(&["wait", "--all"]);
         repo.run(&["stop"]);
@@ -76,7 +76,7 @@ fn after_init_an_evening_has_one_line_besides_its_items() {
         assert_eq!(said.lines().last(), Some("They start from main. Started a worker."));
         assert!(!said.contains(NOT_ISOLATED), "{said}");
 
-        let tuesday = format!("{monday}- [ ] ; touch 3\n");
+        let tuesday = format!("{monday}* [ ] ; touch 3\n");
         let said = repo.evening(&tuesday, &[]);
         let waited = repo.says(0, &["wait", "todo.3"]);
         repo.run(&["stop"]);
