@@ -54,11 +54,12 @@ fn placeholders_leave_variables_alone_and_can_be_escaped() {
 }
 
 #[test]
-fn an_agent_as_a_command_gets_a_hint() {
-    on_sqlite(|bench| {
-        for words in [&["add", "--", "claude", "-p", "hi"][..], &["add", "claude -p hi | tee out"]]
-        {
-            assert_has(exits(0, &mut program(bench, words)).1, "`leasehold agent claude PROMPT`");
-        }
-    });
+fn an_agent_as_a_command_gets_a_hint_once() {
+    for words in [&["add", "--", "claude", "-p", "hi"][..], &["add", "claude -p hi | tee out"]] {
+        on_sqlite(|bench| {
+            let hint = "`leasehold agent claude PROMPT`";
+            assert_has(exits(0, &mut program(bench, words)).1, hint);
+            assert!(!exits(0, &mut program(bench, words)).1.contains(hint));
+        });
+    }
 }
