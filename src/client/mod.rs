@@ -32,6 +32,7 @@ mod limits;
 mod listing;
 mod logs;
 pub(crate) mod merge;
+pub(crate) mod needing_user;
 mod new_task;
 mod notifications;
 mod overview;

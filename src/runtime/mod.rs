@@ -240,7 +240,7 @@ impl Runtime {
         }
         if let Some(receiver) = &receiver {
             // Before the first claim, so that no task can end unnoticed.
-            store.write(&BeginAnnouncing(receiver.clone()))?;
+            store.write(&BeginAnnouncing { receiver: receiver.clone(), at: clock.now() })?;
         }
         // A reader may fall back to a standby that lags. The worker would not find its leases there, and would kill its tasks.
         let mode = if store.is_postgres() { Mode::Write } else { Mode::Read };

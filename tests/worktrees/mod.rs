@@ -1,6 +1,7 @@
 //! Tasks in git worktrees, with the real git.
 
 mod agents;
+mod announcing;
 mod appending;
 mod bases;
 mod branches;

@@ -28,7 +28,7 @@ impl Repo<'_> {
 }
 
 /// Brings the task `t` into the state with this reason.
-fn cause(repo: &Repo<'_>, reason: &str) {
+pub(super) fn cause(repo: &Repo<'_>, reason: &str) {
     let agent = |options: &[&str], script: &str| drop(repo.agent("t", options, script));
     let merged = || agent(&["--merge", "--squash"], "seq -f t%g 6 >t; echo rest >rest");
     match reason {

@@ -13,6 +13,7 @@ use leasehold::notify::NotifyConfig;
 use serde::Serialize;
 
 use super::store::variable;
+use super::web::WebOptions;
 use crate::cli::output::failure::Failure;
 use crate::cli::{config, input};
 
@@ -52,11 +53,15 @@ pub(crate) struct OutboxOptions {
     notify: Option<String>,
     /// The events for the default receiver. Can be repeated
     ///
-    /// failure: a task has failed or timed out. account: a limit is closed until somebody opens it. drained: nothing is left
-    /// to run; the notification has the report.
+    /// needs_you: an agent or a task with a worktree needs you; with --public-url, the notification links to its page. failure: a
+    /// task has failed or timed out. account: a limit is closed until somebody opens it. drained: nothing is left to run; the
+    /// notification has the report.
     #[arg(long, value_name = "EVENT", value_delimiter = ',', value_parser = event())]
     #[arg(default_values = NotifyOn::DEFAULT.iter().map(|event| event.as_str()))]
     notify_on: Vec<NotifyOn>,
+    /// Send an agent's question with the event needs_you. Its text then leaves the machine
+    #[arg(long, value_name = "BOOL", action = clap::ArgAction::Set, num_args = 0..=1, default_value = "false", default_missing_value = "true", hide_possible_values = true)]
+    notify_question: bool,
     #[command(flatten)]
     sending: SendingOptions,
     /// The longest delay after the first attempt. It triples with each attempt, up to an hour
@@ -65,7 +70,7 @@ pub(crate) struct OutboxOptions {
 }
 
 fn event() -> impl TypedValueParser<Value = NotifyOn> {
-    let events = || NotifyOn::ALL.iter().copied();
+    let events = || NotifyOn::ALL.iter().copied().chain([NotifyOn::NeedsYou]);
     PossibleValuesParser::new(events().map(NotifyOn::as_str)).try_map(move |name| {
         events().find(|event| name.eq_ignore_ascii_case(event.as_str())).ok_or("no such event")
     })
@@ -77,9 +82,22 @@ impl OutboxOptions {
         Ok(NotifyConfig { backoff, ..self.sending.read()? })
     }
 
-    pub(crate) fn receiver(&self) -> Result<Option<DefaultReceiver>, Failure> {
-        let receiver = self.sending.receiver(self.notify.as_deref())?;
-        Ok(receiver.map(|receiver| receiver.on(self.notify_on.iter().copied())))
+    pub(crate) fn receiver(&self, web: &WebOptions) -> Result<Option<DefaultReceiver>, Failure> {
+        let Some(receiver) = self.sending.receiver(self.notify.as_deref())? else {
+            return Ok(None);
+        };
+        let mut receiver = receiver.on(self.notify_on.iter().copied());
+        if self.notify_question {
+            receiver = receiver.with_questions();
+        }
+        // A worker without a server has no other use for the URL, and starts with an invalid one.
+        if self.notify_on.contains(&NotifyOn::NeedsYou)
+            && let Some(url) = web.public()?
+        {
+            let invalid = |rule| Failure::Refused(format!("public_url is not valid: {rule}"));
+            receiver = receiver.with_public_url(&url.to_string()).map_err(invalid)?;
+        }
+        Ok(Some(receiver))
     }
 }
 

@@ -230,7 +230,7 @@ impl WorkerOptions {
         self.ignored_gpu_processes()?;
         self.repositories()?;
         config.check()?;
-        self.outbox.receiver()?;
+        self.outbox.receiver(&self.web)?;
         self.web.public()?;
         Ok(keeps_leases(&config).map(drop)?)
     }

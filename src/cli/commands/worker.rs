@@ -121,7 +121,7 @@ async fn work_on(
     }
     let lock_dir = config.lock_dir.clone();
     let mut more = RuntimeOptions::default();
-    more.receiver = options.outbox.receiver()?;
+    more.receiver = options.outbox.receiver(&options.web)?;
     more.ignored_gpu_processes = options.ignored_gpu_processes()?;
     more.repositories = options.repositories()?;
     more.fair = options.fair;

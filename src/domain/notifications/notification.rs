@@ -7,6 +7,7 @@ mod answer;
 mod destination;
 mod document;
 mod format;
+mod needs_you;
 mod receiver;
 mod signature;
 mod text;
@@ -20,6 +21,7 @@ pub(crate) use destination::Format;
 pub use destination::{Destination, HttpTarget};
 pub(crate) use document::{TaskFacts, batch_ended, limit_closed, queue_drained, task_ended, test};
 pub(crate) use format::Post;
+pub(crate) use needs_you::{Occasion, StuckWork, work_needs_you};
 pub use receiver::{DEFAULT_RECEIVER, DefaultReceiver, NotifyOn, ReceiverRefusal};
 pub use signature::{KeyRefusal, SigningKey};
 

@@ -1,11 +1,12 @@
 //! Notifications for the default receiver: finding what to announce, and storing each announcement once.
 //!
 //! They are derived from stored state, not written with an outcome. So it does not matter which program ended a task, or when a
-//! worker dies, and tasks cost nothing extra. Two cursors into the feed of events record what has been announced.
+//! worker dies, and tasks cost nothing extra. Cursors into the feed of events record what has been announced.
 
 use std::collections::HashSet;
 
 use diesel::dsl::sql;
+use diesel::result::Error::DeserializationError;
 use diesel::sql_types::{BigInt, Bool, Double, Nullable, Text};
 
 use super::batches::{batch_row, due_batches};
@@ -14,7 +15,7 @@ use super::events::newest_event;
 use super::new_notification::{NewNotification, closing_key, forget_closing, task_document};
 use super::outbox::{ALL, UNSENT, remove_notifications};
 use super::pauses::paused_scopes;
-use super::tasks::{list_workers, stored_settings};
+use super::tasks::{find_task, list_workers, stored_settings};
 use super::workers::{WorkerReport, list_reports};
 use super::{Operation, limits, quotas};
 use crate::domain::allow::AllowList;
@@ -24,18 +25,25 @@ use crate::domain::event::EventId;
 use crate::domain::kinds::Kinds;
 use crate::domain::limit::{Limit, UNTIL_OPENED};
 use crate::domain::notification::{
-    DEFAULT_ATTEMPTS, DEFAULT_RECEIVER, DefaultReceiver, MESSAGE, NotifyOn, limit_closed, moment,
+    DEFAULT_ATTEMPTS, DEFAULT_RECEIVER, DefaultReceiver, MESSAGE, NotifyOn, Occasion, limit_closed,
+    moment,
 };
+use crate::domain::worktree::TARGET;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, on, query};
 use crate::store::prelude::*;
 use crate::store::rows::Worker;
-use crate::store::schema::{dispatch_outbox, leasehold_limits, leasehold_meta};
+use crate::store::schema::{
+    dispatch_outbox, leasehold_limits, leasehold_meta, leasehold_worktrees,
+};
 
-/// The rows of `leasehold_meta` with the cursors: the last event that was checked for failures, and the last event of the latest
-/// busy period.
+/// The rows of `leasehold_meta` with the cursors: the last event that was checked for failures, the last one that was checked for
+/// work that needs its user, and the last event of the latest busy period.
 const FAILURES: &str = "notified_failures";
+const NEEDS_YOU: &str = "notified_needs_you";
 const DRAINED: &str = "notified_drained";
+/// The row with the time at which a worker first had the event `needs_you`, in Unix seconds.
+const NEEDS_YOU_SINCE: &str = "notified_needs_you_since";
 const FAILURE_KEY: &str = "leasehold.failure:";
 
 const HOUR: f64 = 3600.0;
@@ -47,6 +55,9 @@ const AFTER_DEATH: f64 = 15.0 * 60.0;
 const AFTER_STOP: f64 = 60.0;
 /// Older failures are no news. There are some if the default receiver was switched off for a while.
 const MAX_FAILURE_AGE: f64 = DAY;
+/// Work that has rested for longer is not announced. This must be less than [`RETENTION`], since only the stored announcement
+/// prevents a second one.
+const MAX_WORK_AGE: f64 = 7.0 * DAY;
 /// An announcement expires if no worker with a default receiver has run for this long.
 const EXPIRY: f64 = 7.0 * DAY;
 /// Settled announcements are removed after this time, since `clean` finds notifications only by their task.
@@ -55,7 +66,11 @@ const REMOVED_AT_ONCE: i64 = 100;
 
 /// Creates the missing cursors of a receiver. What happened earlier is not announced.
 #[derive(Debug, Clone)]
-pub(crate) struct BeginAnnouncing(pub DefaultReceiver);
+pub(crate) struct BeginAnnouncing {
+    pub receiver: DefaultReceiver,
+    /// When, in Unix seconds.
+    pub at: f64,
+}
 
 impl Operation for BeginAnnouncing {
     const NAME: &'static str = "prepare the notifications of the default receiver";
@@ -64,9 +79,15 @@ impl Operation for BeginAnnouncing {
     fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
         use leasehold_meta::dsl;
         let newest = newest(conn)?.to_string();
-        for (event, key) in [(NotifyOn::Failure, FAILURES), (NotifyOn::Drained, DRAINED)] {
-            if self.0.wants(event) {
-                let row = (dsl::key.eq(key), dsl::value.eq(&newest));
+        let now = self.at.to_string();
+        for (event, key, value) in [
+            (NotifyOn::Failure, FAILURES, &newest),
+            (NotifyOn::Drained, DRAINED, &newest),
+            (NotifyOn::NeedsYou, NEEDS_YOU, &newest),
+            (NotifyOn::NeedsYou, NEEDS_YOU_SINCE, &now),
+        ] {
+            if self.receiver.wants(event) {
+                let row = (dsl::key.eq(key), dsl::value.eq(value));
                 on!(&mut *conn, c => {
                     diesel::insert_into(dsl::leasehold_meta).values(row).on_conflict_do_nothing().execute(c)
                 })?;
@@ -108,6 +129,12 @@ impl Stretch {
         )
     }
 
+    /// The part that needs no second check. An open transaction may still add an event before the newest one, but not here.
+    fn settled(&self, conn: &mut AnyConn) -> QueryResult<Option<Stretch>> {
+        let last = newest_event().run(conn)?.filter(|last| *last > self.from);
+        Ok(last.map(|to| Stretch { to, ..*self }))
+    }
+
     /// Moves the cursor. Returns false if another worker has moved it first.
     fn pass(&self, conn: &mut AnyConn) -> QueryResult<bool> {
         use leasehold_meta::dsl;
@@ -139,8 +166,7 @@ fn exists(conn: &mut AnyConn, rows: &str) -> QueryResult<bool> {
 pub(crate) fn new_failures(now: f64) -> impl Query<Output = (Vec<String>, Option<Stretch>)> {
     query("find new failures", move |conn| {
         let Some(stretch) = Stretch::read(conn, FAILURES)? else { return Ok((Vec::new(), None)) };
-        // An open transaction may still add a failure before the newest event, but not before this one.
-        let settled = newest_event().run(conn)?.filter(|settled| *settled > stretch.from);
+        let settled = stretch.settled(conn)?;
         let failed = format!(
             "SELECT DISTINCT r.id FROM {} AND r.status IN ('failed', 'timed_out') AND r.updated_at > {}
              AND NOT EXISTS (SELECT 1 FROM leasehold_results AS m WHERE m.task_id = r.id AND m.next_id IS NOT NULL)
@@ -148,7 +174,56 @@ pub(crate) fn new_failures(now: f64) -> impl Query<Output = (Vec<String>, Option
             stretch.events(conn),
             now - MAX_FAILURE_AGE
         );
-        Ok((sql::<Text>(&failed).load(conn)?, settled.map(|to| Stretch { to, ..stretch })))
+        Ok((sql::<Text>(&failed).load(conn)?, settled))
+    })
+}
+
+/// Returns the newly ended tasks that have a worktree or one of these kinds, and the events that need no second check.
+pub(crate) fn newly_ended_work(
+    kinds: Vec<&'static str>,
+) -> impl Query<Output = (Vec<String>, Option<Stretch>)> {
+    query("find the work that has just ended", move |conn| {
+        let Some(stretch) = Stretch::read(conn, NEEDS_YOU)? else { return Ok((Vec::new(), None)) };
+        let settled = stretch.settled(conn)?;
+        let ended = format!(
+            "SELECT DISTINCT r.id FROM {} AND r.status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')
+             AND (r.execution_target = '{TARGET}' OR r.action_kind IN ('{}'))",
+            stretch.events(conn),
+            kinds.join("', '")
+        );
+        Ok((sql::<Text>(&ended).load(conn)?, settled))
+    })
+}
+
+/// Returns the time before which work that came to rest is no news, in Unix seconds.
+pub(crate) fn work_is_news_since(now: f64) -> impl Query<Output = f64> {
+    query("read since when work is announced", move |conn| {
+        let since = leasehold_meta::table.find(NEEDS_YOU_SINCE).select(leasehold_meta::value);
+        let since: String = since.first(conn)?;
+        let since: f64 = since.parse().map_err(|error| DeserializationError(Box::new(error)))?;
+        Ok(since.max(now - MAX_WORK_AGE))
+    })
+}
+
+/// Lists the worktrees with a branch that were used since a time. Each has its id and the path of its repository.
+pub(crate) fn recent_branches(since: f64) -> impl Query<Output = Vec<(String, String)>> {
+    query("find the recent branches", move |conn| {
+        use leasehold_worktrees::dsl;
+        let recent = dsl::leasehold_worktrees
+            .filter(dsl::updated_at.ge(since))
+            .filter(dsl::branch.is_not_null());
+        let repository = sql::<Text>("coalesce(imported_to, repository)");
+        recent.select((dsl::tree_id, repository)).distinct().load(conn)
+    })
+}
+
+/// Returns those of the keys that a stored notification has.
+pub(crate) fn announced_among(keys: Vec<String>) -> impl Query<Output = HashSet<String>> {
+    query("check what has been announced", move |conn| {
+        use dispatch_outbox::dsl;
+        let stored = dsl::dispatch_outbox.filter(dsl::dedup_key.eq_any(&keys));
+        let stored: Vec<Option<String>> = stored.select(dsl::dedup_key).load(conn)?;
+        Ok(stored.into_iter().flatten().collect())
     })
 }
 
@@ -257,6 +332,8 @@ fn offer_of(worker: &Worker, report: Option<&WorkerReport>, own: &Offer) -> Offe
 pub(crate) enum News {
     /// The failure of this task.
     Failure { task_id: String, receiver: DefaultReceiver },
+    /// A piece of work needs its user.
+    NeedsYou { occasion: Occasion, document: String },
     /// The state of this limit.
     Limit(String),
     /// The end of a busy period, with the document of its report.
@@ -292,6 +369,12 @@ impl Operation for Announce {
                 let Some(key) = failure_key(conn, task_id, receiver)? else { return Ok(()) };
                 let Some(document) = task_document(conn, task_id, &self.id)? else { return Ok(()) };
                 (document, key, Some(task_id.as_str()))
+            }
+            News::NeedsYou { occasion, document } => {
+                if find_task(occasion.task_id.clone()).run(conn)?.is_none() {
+                    return Ok(());
+                }
+                (document.clone(), occasion.key(), Some(occasion.task_id.as_str()))
             }
             News::Limit(name) => match lock_closed(conn, name)? {
                 Some(limit) => (limit_closed(&self.id, self.at, &limit), closing_key(name), None),

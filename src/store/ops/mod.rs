@@ -91,8 +91,8 @@ pub(crate) use accounts::{AccountWorks, WakeForProbes, has_parked_probes, next_p
 pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
 pub use agent_runs::{AgentResult, agent_result, list_partial_costs};
 pub(crate) use announcements::{
-    Announce, BeginAnnouncing, Drained, News, changed_limits, drained, new_failures,
-    next_announcement,
+    Announce, BeginAnnouncing, Drained, News, announced_among, changed_limits, drained, new_failures,
+    newly_ended_work, next_announcement, recent_branches, work_is_news_since,
 };
 pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::text::{cut, neutralized, shortened};
+use super::text::{cut, is_plain_url, neutralized, shortened};
 use super::{EndedTask, payload, timestamp};
 use crate::domain::batch::{Batch, BatchCounts};
 use crate::domain::compat::stored_text::{attention, has_reopening};
@@ -95,7 +95,7 @@ fn is_failure(status: &str) -> bool {
     matches!(Status::parse(status), Some(Status::Failed | Status::TimedOut))
 }
 
-fn name_of(name: Option<&str>, task_id: &str) -> String {
+pub(super) fn name_of(name: Option<&str>, task_id: &str) -> String {
     name.map_or_else(|| format!("Task {}", short_id(task_id)), |name| shortened(name, 100))
 }
 
@@ -304,6 +304,19 @@ fn document<D: Serialize>(
     text: &str,
     data: &D,
 ) -> String {
+    linked_document(r#type, event, at, title, text, None, data)
+}
+
+/// A document whose text ends with a link of ours. All other links in a text are broken, since a task may have written them.
+pub(super) fn linked_document<D: Serialize>(
+    r#type: &str,
+    event: &str,
+    at: f64,
+    title: &str,
+    text: &str,
+    link: Option<&str>,
+    data: &D,
+) -> String {
     #[derive(Serialize)]
     struct Document<'a, D> {
         r#type: &'a str,
@@ -313,7 +326,8 @@ fn document<D: Serialize>(
         title: String,
         text: String,
     }
-    let text = cut(&neutralized(text), TEXT_BYTES, str::len, str::to_owned);
+    let mut text = cut(&neutralized(text), TEXT_BYTES, str::len, str::to_owned);
+    text.extend(link.map(|link| format!("\n{link}")));
     let (timestamp, title) = (timestamp(at), neutralized(title));
     json::dumps(&Document { r#type, event, timestamp, data, title, text })
 }
@@ -322,12 +336,20 @@ fn document<D: Serialize>(
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Message {
     pub title: String,
+    /// Without the link.
     pub text: String,
+    pub link: Option<String>,
     pub needs_attention: bool,
     pub is_success: bool,
 }
 
 impl Message {
+    /// The escaped text and the link, within the size `max`. Only the text is cut.
+    pub fn body(&self, max: usize, size: fn(&str) -> usize, escape: fn(&str) -> String) -> String {
+        let link = self.link.as_ref().map(|link| format!("\n{link}")).unwrap_or_default();
+        cut(&self.text, max.saturating_sub(size(&link)), size, escape) + &link
+    }
+
     /// Reads a stored document. That of an earlier release has only the task's id and status.
     pub fn of(document: &str) -> Message {
         let document: serde_json::Value = serde_json::from_str(document).unwrap_or_default();
@@ -336,9 +358,14 @@ impl Message {
         let id = data["task_id"].as_str().or(data["run_id"].as_str()).unwrap_or_default();
         let fallback =
             format!("{} {}", name_of(None, id), ended_in_words(status.unwrap_or_default()));
+        let sentence = format!("{fallback}.");
+        let text = document["text"].as_str().unwrap_or(&sentence);
+        let link = data["url"].as_str().filter(|url| is_plain_url(url));
+        let before_link = link.and_then(|link| text.strip_suffix(link)?.strip_suffix('\n'));
         Message {
             title: neutralized(document["title"].as_str().unwrap_or(&fallback)),
-            text: neutralized(document["text"].as_str().unwrap_or(&format!("{fallback}."))),
+            text: neutralized(before_link.unwrap_or(text)),
+            link: link.map(str::to_owned),
             needs_attention: data["needs_attention"] == true || status.is_some_and(is_failure),
             is_success: status.is_none_or(|status| status == Status::Completed.as_str()),
         }

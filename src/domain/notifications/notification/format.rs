@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::destination::{Destination, Format, HttpTarget};
 use super::document::Message;
-use super::text::{cut, markdown_escaped, shortened};
+use super::text::{markdown_escaped, shortened};
 
 /// Slack splits longer messages. Mattermost accepts this length in every version.
 const SLACK_CHARS: usize = 4000;
@@ -65,7 +65,7 @@ impl Format {
         };
         let text = |max, escape: fn(&str) -> String| {
             // The services count UTF-16 units or characters, and no text has fewer of the first.
-            cut(&Message::of(document).text, max, |text| text.encode_utf16().count(), escape)
+            Message::of(document).body(max, |text| text.encode_utf16().count(), escape)
         };
         match self {
             Format::Json => post(path, document.to_owned()),
@@ -107,16 +107,19 @@ fn ntfy(path: &str, message: &Message) -> Post {
         false => ("default", "information_source"),
     };
     let title = header_value(&shortened(&message.title, NTFY_TITLE_CHARS));
-    let settings: [(&[&'static str], String); 3] = [
+    let mut settings: Vec<(&[&'static str], String)> = vec![
         (&["x-title", "title", "t"], title),
         (&["x-priority", "priority", "prio", "p"], priority.into()),
         (&["x-tags", "tags", "tag", "ta"], tag.into()),
     ];
+    if let Some(link) = &message.link {
+        settings.push((&["x-click", "click"], link.clone()));
+    }
     // A header would override what the user has put in the URL.
     let unset = settings.into_iter().filter(|(names, _)| !has_parameter(path, names));
     let mut headers = vec![("content-type", "text/plain; charset=utf-8".to_owned())];
     headers.extend(unset.map(|(names, value)| (names[0], value)));
-    let body = cut(&message.text, NTFY_BYTES, str::len, str::to_owned);
+    let body = message.body(NTFY_BYTES, str::len, str::to_owned);
     Post { path: path.to_owned(), headers, body }
 }
 

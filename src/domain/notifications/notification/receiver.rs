@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::Destination;
+use super::text::is_plain_url;
 
 /// The `deliver_to` of notifications for the default receiver. Its URL and token stay out of the store, and only workers that
 /// have a default receiver send them.
@@ -18,10 +19,13 @@ pub enum NotifyOn {
     Account,
     /// Tasks have ended, and none is left that could run. The notification has the report.
     Drained,
+    /// The work of a coding agent, or of a task with a worktree, has come to need its user. It replaces
+    /// [`Failure`](NotifyOn::Failure) for such work.
+    NeedsYou,
 }
 
 impl NotifyOn {
-    /// All events.
+    /// All events but [`NotifyOn::NeedsYou`], which a receiver gets only if it names it.
     pub const ALL: &[NotifyOn] = &[NotifyOn::Failure, NotifyOn::Account, NotifyOn::Drained];
     /// The events of a new [`DefaultReceiver`].
     pub const DEFAULT: &[NotifyOn] = &[NotifyOn::Account, NotifyOn::Drained];
@@ -32,6 +36,7 @@ impl NotifyOn {
             NotifyOn::Failure => "failure",
             NotifyOn::Account => "account",
             NotifyOn::Drained => "drained",
+            NotifyOn::NeedsYou => "needs_you",
         }
     }
 }
@@ -56,6 +61,9 @@ pub struct DefaultReceiver {
     pub(crate) to: String,
     pub(crate) token: Option<String>,
     events: Vec<NotifyOn>,
+    /// Without a final slash.
+    public_url: Option<String>,
+    pub(crate) gets_questions: bool,
 }
 
 impl DefaultReceiver {
@@ -66,7 +74,8 @@ impl DefaultReceiver {
     pub fn new(to: impl Into<String>) -> Result<DefaultReceiver, ReceiverRefusal> {
         let to = to.into();
         Destination::parse(&to).map_err(ReceiverRefusal)?;
-        Ok(DefaultReceiver { to, token: None, events: NotifyOn::DEFAULT.to_vec() })
+        let events = NotifyOn::DEFAULT.to_vec();
+        Ok(DefaultReceiver { to, token: None, events, public_url: None, gets_questions: false })
     }
 
     /// Replaces the events.
@@ -85,6 +94,28 @@ impl DefaultReceiver {
             true => Ok(DefaultReceiver { token: Some(token.to_owned()), ..self }),
             false => Err(ReceiverRefusal("give only the token: one word of ASCII characters")),
         }
+    }
+
+    /// Gives each notification of [`NotifyOn::NeedsYou`] a link to the work's page in the dashboard at this URL.
+    ///
+    /// # Errors
+    /// It is no plain `http` or `https` URL.
+    pub fn with_public_url(self, url: &str) -> Result<DefaultReceiver, ReceiverRefusal> {
+        if !is_plain_url(url) {
+            return Err(ReceiverRefusal("give a URL such as https://example.com/queue/"));
+        }
+        Ok(DefaultReceiver { public_url: Some(url.trim_end_matches('/').into()), ..self })
+    }
+
+    /// Adds the agent's question to each notification of [`NotifyOn::NeedsYou`] that has one. Its text then leaves the machine.
+    #[must_use]
+    pub fn with_questions(self) -> DefaultReceiver {
+        DefaultReceiver { gets_questions: true, ..self }
+    }
+
+    /// The URL of a task's page, if there is a public URL.
+    pub(crate) fn link_to(&self, task_id: &str) -> Option<String> {
+        self.public_url.as_ref().map(|url| format!("{url}/tasks/{task_id}"))
     }
 
     /// Whether this is the receiver at `to`.

@@ -26,6 +26,13 @@ fn is_invisible(c: char) -> bool {
         || matches!(c, BREAK | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
+/// Whether this is an `http` or `https` URL that needs no escaping in a header or in any chat.
+pub(super) fn is_plain_url(text: &str) -> bool {
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._~:/[]".contains(c);
+    let rest = text.strip_prefix("https://").or(text.strip_prefix("http://"));
+    rest.is_some_and(|rest| !rest.is_empty() && rest.chars().all(is_plain))
+}
+
 /// Returns one line of at most `max` characters.
 pub(super) fn shortened(text: &str, max: usize) -> String {
     let text = uncoloured(text);
