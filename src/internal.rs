@@ -10,6 +10,7 @@ pub use crate::client::batches::{
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::board::{Board, BoardCounts, BoardList, BoardRow, board};
 pub use crate::client::environment::SHELL_NAME;
+pub use crate::client::isolated_reply::{isolation_of_reply, set_min_isolation};
 pub use crate::client::pacer::Pacer;
 pub use crate::client::progress::doings;
 pub use crate::client::quotas::set_use_reserve;
@@ -26,6 +27,7 @@ pub use crate::client::studio::{
 pub use crate::client::work_state::{is_piece_of_work, without_routine_merges};
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
+pub use crate::domain::isolated_reply::Unconfined;
 pub use crate::domain::isolation::Exposed;
 pub use crate::domain::resources::{OMP_THREADS, TASK_CPUS, memory_in_words};
 pub use crate::domain::sizes::{SIZE_FIELDS, parse_memory};

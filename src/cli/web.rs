@@ -141,6 +141,7 @@ fn rules(agents: &ClientOptions) -> AgentRules {
         flags: agents.client_flags.clone(),
         check: agent_kinds::check,
         network: agents.client_network,
+        reply_isolated: agents.client_reply_isolated,
         warnings: agent_kinds::client_warnings,
     }
 }

@@ -26,6 +26,7 @@ mod graph;
 mod health;
 mod host_names;
 mod interrupted;
+pub(crate) mod isolated_reply;
 mod keys;
 mod left_out;
 mod limits;

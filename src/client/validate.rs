@@ -115,6 +115,10 @@ impl Validator {
             let others = settings.task_programs();
             let named = command.into_iter().chain(others.iter().map(String::as_str));
             rules.to_mut().allow_commands = rules.allow_commands.union(&AllowList::of(named));
+            // A client may reply to isolated work without being allowed to queue its agent.
+            if settings.options().min_isolation.is_some() && settings.reply_to().is_some() {
+                rules.to_mut().own_kinds.insert(app.action_kind.clone());
+            }
         }
         let paths = self.admitted.admit(app, settings, &mut rules)?;
         let mut spec = TaskSpec::check(app, &rules)?;

@@ -32,8 +32,8 @@ pub use tasks::{
     status, submitter, task, transition, workflow, worktree,
 };
 pub(crate) use tasks::{
-    agent_outcome, changes, check_progress, checkouts, diagnosis, grounds, isolation, merge, moves,
-    network, options, out_of_memory, remote, sizes, title,
+    agent_outcome, changes, check_progress, checkouts, diagnosis, grounds, isolated_reply,
+    isolation, merge, moves, network, options, out_of_memory, remote, sizes, title,
 };
 #[cfg(feature = "postgres")]
 pub(crate) use text::cut_json;

@@ -93,6 +93,12 @@ impl MergeCheck {
         self.check.argv == other.check.argv && self.place == other.place
     }
 
+    /// That of the check, or of its setup command if it has one.
+    pub fn weakest_isolation(&self) -> Isolation {
+        let level = self.place.rules.isolation();
+        if self.place.setup.is_some() { level.of_setup() } else { level }
+    }
+
     pub fn programs(&self) -> impl Iterator<Item = &String> {
         self.place.setup.iter().chain([&self.check.argv]).filter_map(|argv| argv.first())
     }

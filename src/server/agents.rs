@@ -73,11 +73,15 @@ impl Web {
 
     /// Checks whether the reply box of this task can work. Nothing is stored.
     pub(super) async fn check_reply(&self, id: &str) -> Result<(), Problem> {
-        // The box has a field for each of these.
-        let env = self.variables.iter().map(|name| (name.clone(), String::new())).collect();
-        let (to, new) = (self.queue.task(id).await?, NewTry { env, ..NewTry::default() });
-        let (web, Draft { task, .. }) =
-            self.draft_reply(&to, "?", &new, Default::default()).await?;
+        let to = self.queue.task(id).await?;
+        let mut drafted = self.draft_reply(&to, "?", &NewTry::default(), Default::default()).await;
+        if drafted.as_ref().is_err_and(|it| !it.is_forbidden()) && !self.variables.is_empty() {
+            // The task may lack erased values, and the box has a field for each of these.
+            let env = self.variables.iter().map(|name| (name.clone(), String::new())).collect();
+            let new = NewTry { env, ..NewTry::default() };
+            drafted = self.draft_reply(&to, "?", &new, Default::default()).await;
+        }
+        let (web, Draft { task, .. }) = drafted?;
         if task.settings.permitted { Ok(()) } else { Ok(web.queue.check_allow_list(&task)?) }
     }
 
@@ -104,6 +108,7 @@ impl Web {
         let mut patch = Patch::default();
         (patch.check, patch.setup, patch.network, patch.merge) = (check, setup, network, merge);
         web.apply(&mut draft, &patch)?;
+        let is_changed = draft.changes_what_runs() || !new.env.is_empty();
         if update_base == Some(true) && !take_in_base(&mut draft.task.settings) {
             return Err(Problem::invalid("update_base updates a worktree, and this task has none"));
         }
@@ -111,7 +116,9 @@ impl Web {
             start_new_session(&mut draft.task.settings);
         }
         web.normalize(&mut draft.task);
-        web.authorize_follow_up(&draft.task, "reply")?;
+        if let Err(refusal) = web.authorize_follow_up(&draft.task, "reply") {
+            web.authorize_isolated_reply(&mut draft.task, is_changed, refusal).await?;
+        }
         let settings = &mut draft.task.settings;
         // Its merge runs the checks of other tasks on this client's code, and the allow-list has seen none of them.
         if web.owner.is_none() && settings.options().merge && !has_check(settings) {

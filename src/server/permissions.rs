@@ -1,4 +1,5 @@
-//! Decides what a client may run. Every submit, batch, schedule, edit and reply passes [`Web::authorize`].
+//! Decides what a client may run. Every submit, batch, schedule, edit and reply passes [`Web::authorize`]. A reply that it refuses
+//! may still pass [`Web::authorize_isolated_reply`].
 //!
 //! It judges the task as it will be stored, so it does not matter which fields the client used to describe it.
 
@@ -6,10 +7,11 @@ use std::collections::BTreeSet;
 
 use leasehold::NewTask;
 use leasehold::agents::contains_home;
-use leasehold::domain::agent_options::Access;
+use leasehold::domain::agent_options::{Access, AgentOptions};
 use leasehold::domain::kinds::{need_li, without_alias};
 use leasehold::domain::programs::Programs;
-use leasehold::types::Network;
+use leasehold::internal::{isolation_of_reply, set_min_isolation};
+use leasehold::types::{Isolation, Network};
 
 use super::Web;
 use super::problem::{Answer, Problem};
@@ -24,6 +26,8 @@ pub(crate) struct AgentRules {
     pub flags: Vec<String>,
     /// Whether an agent's commands may get network access.
     pub network: bool,
+    /// Whether work whose check is isolated takes replies without any other permission.
+    pub reply_isolated: bool,
     /// Refuses options that the kind cannot follow.
     pub check: fn(&NewTask) -> Result<(), String>,
     pub warnings: fn(&NewTask) -> Vec<String>,
@@ -57,6 +61,16 @@ fn not_allowed(code: &str, what: &str, setting: &str) -> Problem {
             "{what} is not allowed: the operator can allow it with {setting} in the configuration file"
         ),
     )
+}
+
+fn allow_access(access: Option<Access>, highest: Option<Access>) -> Answer<()> {
+    match access {
+        Some(access) if Some(access) > highest => {
+            let what = format!("the access level {access}");
+            Err(not_allowed("access_not_allowed", &what, "`worker.client_access`"))
+        }
+        _ => Ok(()),
+    }
 }
 
 impl Web {
@@ -123,6 +137,56 @@ impl Web {
         agents.next().map_or(Ok(()), |_| self.require_directory(task))
     }
 
+    /// Allows a reply that [`Web::authorize`] has refused, if the operator allows replies to isolated work. Otherwise it returns the
+    /// `refusal`, with what the setting would change. `is_changed` says whether the client has changed how the work runs.
+    pub(super) async fn authorize_isolated_reply(
+        &self,
+        reply: &mut NewTask,
+        is_changed: bool,
+        mut refusal: Problem,
+    ) -> Answer<()> {
+        const SETTING: &str = "`worker.client_reply_isolated`";
+        let rules = &self.agents;
+        let despite_setting = |refusal: Problem, why: &str| {
+            if rules.reply_isolated {
+                refusal.with_advice(&format!("{SETTING} does not apply, since {why}"))
+            } else {
+                refusal
+            }
+        };
+        if !refusal.is_forbidden() {
+            return Err(refusal);
+        }
+        if is_changed {
+            return Err(despite_setting(refusal, "this reply changes how the work runs"));
+        }
+        let isolation = match isolation_of_reply(&self.queue, &reply.settings).await? {
+            Ok(isolation) => isolation,
+            Err(why) => return Err(despite_setting(refusal, &why.to_string())),
+        };
+        let lacks_network = !isolation.is_offline() && !rules.network;
+        if !rules.reply_isolated {
+            let network = if lacks_network { " and `worker.client_network`" } else { "" };
+            let what = "a reply to this work, whose check is isolated,";
+            refusal.detail = not_allowed("", what, &format!("{SETTING}{network}")).detail;
+            return Err(refusal);
+        }
+        // The operator's other bounds still hold.
+        if let Some(ceiling) = rules.access {
+            allow_access(reply.settings.access(), Some(ceiling))?;
+        }
+        if lacks_network {
+            let what =
+                "a reply whose code gets the network from an agent, a check or a setup command";
+            return Err(not_allowed("network_not_allowed", what, "`worker.client_network`"));
+        }
+        self.allow_flags(reply.settings.agent.as_ref())?;
+        (rules.check)(reply).map_err(|reason| Problem::invalid_task("agent", reason))?;
+        let min_isolation = if rules.network { Isolation::Files } else { Isolation::Full };
+        set_min_isolation(&mut reply.settings, min_isolation);
+        Ok(())
+    }
+
     /// `kind` is that of the task, or of one of its steps.
     fn allow_agent(&self, kind: &str, task: &NewTask) -> Answer<()> {
         let rules = &self.agents;
@@ -131,22 +195,14 @@ impl Web {
             return Err(not_allowed("agent_not_allowed", &format!("the agent {kind}"), setting));
         }
         let options = task.settings.agent.as_ref().filter(|_| kind == task.app.action_kind);
-        match options.and_then(|options| options.access) {
-            Some(access) if Some(access) > rules.access => {
-                let what = format!("the access level {access}");
-                return Err(not_allowed("access_not_allowed", &what, "`worker.client_access`"));
-            }
-            None if rules.ceiling().is_some() => {
-                let what = format!(
-                    "no access level applies to a workflow step or a task without a prompt, so {kind}"
-                );
-                return Err(not_allowed(
-                    "access_not_allowed",
-                    &what,
-                    "`worker.client_access = \"full\"`",
-                ));
-            }
-            _ => {}
+        let access = options.and_then(|options| options.access);
+        allow_access(access, rules.access)?;
+        if access.is_none() && rules.ceiling().is_some() {
+            let what = format!(
+                "no access level applies to a workflow step or a task without a prompt, so {kind}"
+            );
+            let setting = "`worker.client_access = \"full\"`";
+            return Err(not_allowed("access_not_allowed", &what, setting));
         }
         if task.settings.network() != Network::Off && !rules.network {
             return Err(not_allowed(
@@ -155,7 +211,11 @@ impl Web {
                 "`worker.client_network`",
             ));
         }
-        match options.and_then(|options| rules.forbidden(&options.flags)) {
+        self.allow_flags(options)
+    }
+
+    fn allow_flags(&self, options: Option<&AgentOptions>) -> Answer<()> {
+        match options.and_then(|options| self.agents.forbidden(&options.flags)) {
             Some(flag) => Err(not_allowed(
                 "flag_not_allowed",
                 &format!("the flag {flag:?}"),

@@ -78,6 +78,10 @@ impl Problem {
         Problem { detail: format!("{}; {advice}", self.detail), ..self }
     }
 
+    pub(crate) fn is_forbidden(&self) -> bool {
+        self.status == 403
+    }
+
     pub(crate) fn is_not_found(&self) -> bool {
         self.status == 404
     }

@@ -11,12 +11,13 @@ use serde::Serialize;
 const MERGED_PREFIX: &str = "leasehold-merged/";
 pub(crate) const REPAIR: &str = "repair";
 /// Options that the queue sets for itself.
-pub(crate) const INTERNAL_OPTIONS: [&str; 8] = [
+pub(crate) const INTERNAL_OPTIONS: [&str; 9] = [
     REPAIR,
     "base_tip",
     "has_max_failures",
     "li_branch",
     "merge_repository",
+    "min_isolation",
     "resumes",
     "source",
     "update_base",

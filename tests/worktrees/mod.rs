@@ -6,6 +6,7 @@ mod appending;
 mod bases;
 mod branches;
 mod checking;
+mod client_replies;
 mod clones;
 mod crashes;
 mod dependencies;

@@ -79,6 +79,11 @@ pub(crate) struct ClientOptions {
     /// Let clients give an agent's commands network access
     #[arg(long, value_name = "BOOL", action = clap::ArgAction::Set, num_args = 0..=1, default_value = "false", default_missing_value = "true", hide_possible_values = true)]
     pub(crate) client_network: bool,
+    /// Let clients reply to your work if its check is isolated
+    ///
+    /// They need neither --client-agents nor --allow-command for that, and cannot change how the work runs.
+    #[arg(long, value_name = "BOOL", action = clap::ArgAction::Set, num_args = 0..=1, default_value = "false", default_missing_value = "true", hide_possible_values = true)]
+    pub(crate) client_reply_isolated: bool,
 }
 
 impl ClientOptions {

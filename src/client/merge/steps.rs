@@ -71,6 +71,7 @@ impl NewTask {
             squash: old.options().squash,
             stack: old.options().stack,
             isolate: old.options().isolate,
+            min_isolation: old.options().min_isolation,
             check_paths: old.options().check_paths,
             check_env: old.options().check_env,
             cpus: old.options().cpus,

@@ -28,6 +28,11 @@ impl Isolation {
     pub fn is_offline(self) -> bool {
         self >= Isolation::Full
     }
+
+    /// The isolation of a setup command beside a check of this level, once the worktree has a task's code. It needs the network.
+    pub(crate) fn of_setup(self) -> Isolation {
+        self.min(Isolation::Files)
+    }
 }
 
 /// What the user adds to a level of isolation.

@@ -14,6 +14,7 @@ pub mod ending;
 pub mod event;
 pub(crate) mod grounds;
 pub mod idempotency_key;
+pub(crate) mod isolated_reply;
 pub(crate) mod isolation;
 pub mod json_schema;
 pub mod kinds;

@@ -92,6 +92,9 @@ pub struct TaskOptions {
     pub(crate) source: Option<Source>,
     /// For a reply in a worker's clone, the commit at which its submitter had the base branch.
     pub(crate) base_tip: Option<String>,
+    /// Set once a client has replied to this work because it is isolated. Its merge, and each later one that holds it, needs the
+    /// allow-list for a check with less isolation than this. A `Spec` cannot set it, and replies keep it.
+    pub(crate) min_isolation: Option<Isolation>,
     #[cfg(test)]
     pub(crate) sample: Option<Vec<String>>,
 }
@@ -146,6 +149,7 @@ impl TaskOptions {
             repair,
             source: _,
             base_tip: _,
+            min_isolation: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -223,6 +227,7 @@ impl TaskOptions {
             repair: _,
             source: _,
             base_tip: _,
+            min_isolation: _,
             #[cfg(test)]
             sample,
         } = self;
@@ -269,6 +274,7 @@ impl TaskOptions {
             repair: self.repair,
             source: self.source,
             base_tip: self.base_tip,
+            min_isolation: self.min_isolation,
             #[cfg(test)]
             sample: self.sample,
         }

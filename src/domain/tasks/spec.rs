@@ -558,6 +558,7 @@ impl TaskOptions {
             repair: self.repair,
             source: self.source,
             base_tip: self.base_tip,
+            min_isolation: self.min_isolation,
             #[cfg(test)]
             sample: spec.sample.as_ref().map(|words| words.argv()).or(self.sample),
         }

@@ -91,8 +91,8 @@ pub(crate) use accounts::{AccountWorks, WakeForProbes, has_parked_probes, next_p
 pub(crate) use agent_runs::{AgentReport, AgentRun, FinishWith};
 pub use agent_runs::{AgentResult, agent_result, list_partial_costs};
 pub(crate) use announcements::{
-    Announce, BeginAnnouncing, Drained, News, announced_among, changed_limits, drained, new_failures,
-    newly_ended_work, next_announcement, recent_branches, work_is_news_since,
+    Announce, BeginAnnouncing, Drained, News, announced_among, changed_limits, drained,
+    new_failures, newly_ended_work, next_announcement, recent_branches, work_is_news_since,
 };
 pub(crate) use awaited::awaited_tasks;
 pub(crate) use batches::{
@@ -224,7 +224,9 @@ pub(crate) use usage::attempts_of;
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub use warned::needing_attention;
 pub(crate) use work_items::{description_of, resumed_totals, turns_of, work_items};
-pub(crate) use work_turns::{StoredTurns, ended_work, failed_work, recent_work, stored_turns};
+pub(crate) use work_turns::{
+    StoredTurns, ended_work, failed_work, recent_work, stored_turns, tasks_with_worktree,
+};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
     list_reports, read_clock,

@@ -8,7 +8,7 @@ use super::tasks::tasks_with_ids;
 use super::work_items::turns_of;
 use super::worktrees::worktrees_in;
 use crate::domain::erased::Sort;
-use crate::domain::merge::KIND;
+use crate::domain::merge;
 use crate::domain::status::Status;
 use crate::domain::work::evidence::TestEvidence;
 use crate::domain::work::facts::Role;
@@ -146,7 +146,7 @@ pub(crate) fn ended_work(
     mut kinds: Vec<String>,
     limit: u32,
 ) -> impl Query<Output = Vec<String>> {
-    kinds.push(KIND.into());
+    kinds.push(merge::KIND.into());
     query("find the ended work", move |conn| {
         use schedule_runs::dsl;
         dsl::schedule_runs
@@ -157,6 +157,18 @@ pub(crate) fn ended_work(
             .filter(dsl::updated_at.ge(since))
             .filter(dsl::execution_target.eq(TARGET).or(dsl::action_kind.eq_any(&kinds)))
             .limit(limit.into())
+            .load(conn)
+    })
+}
+
+/// Lists the ids of all tasks with a worktree, without merges.
+pub(crate) fn tasks_with_worktree() -> impl Query<Output = Vec<String>> {
+    query("find the tasks with a worktree", |conn| {
+        use schedule_runs::dsl;
+        dsl::schedule_runs
+            .select(dsl::id)
+            .filter(dsl::execution_target.eq(TARGET))
+            .filter(dsl::action_kind.ne(merge::KIND))
             .load(conn)
     })
 }

@@ -194,6 +194,11 @@ async fn checks(
     held.iter()
         .flat_map(|(_, settings)| settings)
         .for_each(|it| exposed.add(it.options().exposed()));
+    // The code of a client's reply stays in the merged branch, so its bound holds for later merges too. A merge that somebody
+    // has asked for was authorized then.
+    let bounds = held.iter().flat_map(|(_, settings)| settings).chain([&*own]);
+    let min_isolation = bounds.filter_map(|it| it.options().min_isolation).max();
+    let min_isolation = min_isolation.filter(|_| candidate.request.accepted.is_none());
     for (id, settings) in held {
         has_isolated_work |= settings.as_ref().is_some_and(|it| it.isolation() != Isolation::Off);
         if candidate.unchecked.contains(id) {
@@ -264,6 +269,15 @@ async fn checks(
         {
             let why = format!(
                 "the check of {owner} needs {program:?}, which is not on the worker's allow-list"
+            );
+            candidate.verdict = Some(Verdict::Refused(why));
+            return Vec::new();
+        }
+        if min_isolation.is_some_and(|level| check.weakest_isolation() < level)
+            && !check.programs().all(|it| services.offer.allows(it, None))
+        {
+            let why = format!(
+                "the check of {owner} is not isolated enough for the code of a client's reply, so it is merged only on request"
             );
             candidate.verdict = Some(Verdict::Refused(why));
             return Vec::new();
