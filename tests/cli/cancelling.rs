@@ -52,7 +52,7 @@ fn all_tasks_with_a_status_can_be_cancelled() {
         let shown = cli.json(&["show", &running, "--json"]);
         assert_eq!(shown["status"], json!("running"));
         let both = cli.run(&["cancel", "--status", "queued", "--status", "running"]);
-        assert_eq!(both.done(), "0 tasks cancelled; waiting for 1 more to exit\n");
+        assert_eq!(both.done(), "Cancelling 1 task; waiting for it to exit\n");
         cli.run(&["cancel", "--status", "failed"]).refused(2, "have already ended");
     }
 }

@@ -120,8 +120,10 @@ impl Cancel {
 
 fn summary(report: &CancelReport) -> String {
     let cancelled = plural(report.cancelled.len(), "task");
-    match report.stopping.len() {
-        0 => format!("{cancelled} cancelled\n"),
-        count => format!("{cancelled} cancelled; waiting for {count} more to exit\n"),
+    match (report.cancelled.len(), report.stopping.len()) {
+        (_, 0) => format!("{cancelled} cancelled\n"),
+        (0, 1) => "Cancelling 1 task; waiting for it to exit\n".into(),
+        (0, count) => format!("Cancelling {count} tasks; waiting for them to exit\n"),
+        (_, count) => format!("{cancelled} cancelled; waiting for {count} more to exit\n"),
     }
 }
