@@ -8,6 +8,7 @@ use super::merge::git_facts::Answer;
 use super::merge::inbox::{Entry, Piece};
 use crate::agents::{AGENTS, Agent};
 use crate::domain::batch::Batch;
+use crate::domain::kinds::launched;
 use crate::domain::merge::{MergeRequest, TaskResult, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
@@ -262,7 +263,9 @@ impl Queue {
                 .chain([&turns.latest])
                 .any(|it| it.grounds().is_session_lost),
             was_repaired: !stored.repair_ids.is_empty(),
-            last_merge: last_merge.map(|last| last.id.clone()),
+            last_merge: last_merge
+                .filter(|last| last.lease_attempts > 0)
+                .map(|last| last.id.clone()),
             branches: branches.map(|own| Branches {
                 own,
                 merged: merged_branch(&stored.base_branch),
@@ -270,6 +273,7 @@ impl Queue {
                 is_of_clone: stored.tree.remote.is_some(),
                 has_lost_start: git.branch.has_lost_start,
                 hindrance,
+                checkout: git.checkout.clone(),
             }),
             ..means_of_turns(&turns)
         };
@@ -298,7 +302,7 @@ impl Queue {
             state: released::result_state(&facts, merging.is_some()),
             merged_branch: merged_branch(&stored.base_branch),
             base_branch: stored.base_branch.clone(),
-            merge_task: means.last_merge,
+            merge_task: last_merge.map(|last| last.id.clone()),
             repairs: u32::try_from(stored.repair_ids.len()).unwrap_or(u32::MAX),
             problem: problem.map(|reason| masked(&details.merge_problem(&facts, reason))),
             has_revert: merging.is_some_and(|last| role_in_merge(last) == Role::Revert),
@@ -341,8 +345,11 @@ fn facts_of_turns(turns: &StoredTurns, is_interrupted: bool) -> Facts {
 }
 
 fn means_of_turns(turns: &StoredTurns) -> Means {
+    // A command or a run of `li` may have an agent's session too, but takes no replies.
+    let is_built_in = launched().any(|kind| kind == turns.latest.action_kind);
     Means {
-        has_agent: turns.has_session,
+        has_agent: turns.has_session && !is_built_in,
+        is_scheduled: turns.latest.schedule_id.is_some(),
         has_lost_session: turns.latest.grounds().is_session_lost,
         has_started: turns.latest.lease_attempts > 0,
         ..Means::default()

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use crate::domain::merge::Work;
-use crate::domain::work::advice::Destination;
+use crate::domain::work::advice::{Checkout, Destination};
 use crate::domain::work::facts::{Location, Obscurity};
 use crate::domain::work::ids::WorkId;
 use crate::domain::worktree::DiffStat;
@@ -41,6 +41,7 @@ pub(in crate::client) struct Answer {
     pub error: Option<String>,
     pub destination: Option<Destination>,
     pub is_base_gone: bool,
+    pub checkout: Option<Checkout>,
 }
 
 impl Answer {
@@ -222,7 +223,11 @@ impl Base<'_> {
                     let (root, is_elsewhere) = &question.seat;
                     let seat = Seat { root, is_elsewhere: *is_elsewhere };
                     let destination = Some(self.repository.destination(self.base_branch, seat));
-                    Answer { branch, stat, error: None, destination, is_base_gone }
+                    let checkout = branch.checkout.clone().map(|path| {
+                        let is_readers = !is_elsewhere && Path::new(&path) == Path::new(root);
+                        if is_readers { Checkout::Readers } else { Checkout::Other(path) }
+                    });
+                    Answer { branch, stat, error: None, destination, is_base_gone, checkout }
                 }
                 Err(error) => question.unanswered(&error),
             };

@@ -15,7 +15,9 @@ pub(crate) struct Means {
     pub has_started: bool,
     /// Whether its merge has had repairs.
     pub was_repaired: bool,
-    /// The id of its last merge, repair or revert.
+    /// Whether the latest turn belongs to a schedule of lionagi, which creates the next task itself.
+    pub is_scheduled: bool,
+    /// The id of its last merge, repair or revert, if that has started and so has a log.
     pub last_merge: Option<String>,
     pub branches: Option<Branches>,
 }
@@ -31,6 +33,30 @@ pub(crate) struct Branches {
     /// Whether the base lacks the commit that the work has started from.
     pub has_lost_start: bool,
     pub hindrance: Option<Hindrance>,
+    /// Where its own branch is checked out, as it is while the user tries it.
+    pub checkout: Option<Checkout>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Checkout {
+    /// The one in which the reader runs git.
+    Readers,
+    Other(String),
+}
+
+impl Branches {
+    /// The git command that leaves its own branch, if that is checked out. Only then can a discard delete it.
+    fn leave(&self) -> Option<String> {
+        let Destination { branch, needs_switch, .. } = &self.destination;
+        Some(match self.checkout.as_ref()? {
+            Checkout::Readers if *needs_switch => {
+                format!("{} switch {}", self.destination.git(), shell_word(branch))
+            }
+            // Another checkout has the base, and git refuses to share it.
+            Checkout::Readers => "git switch --detach".into(),
+            Checkout::Other(path) => format!("git -C {} switch --detach", shell_word(path)),
+        })
+    }
 }
 
 /// Why a merged branch must not be taken now.
@@ -67,15 +93,19 @@ impl Destination {
     /// leasehold-merged/feature        W
     /// ```
     pub fn take(&self, branch: &str) -> String {
-        let git = match &self.directory {
-            Some(directory) => format!("git -C {}", shell_word(directory)),
-            None => "git".into(),
-        };
+        let git = self.git();
         let merge = format!("{git} merge {}", shell_word(branch));
         if self.needs_switch {
             format!("{git} switch {} && {merge}", shell_word(&self.branch))
         } else {
             merge
+        }
+    }
+
+    fn git(&self) -> String {
+        match &self.directory {
+            Some(directory) => format!("git -C {}", shell_word(directory)),
+            None => "git".into(),
         }
     }
 
@@ -113,9 +143,10 @@ pub(crate) enum Step {
     /// The same if that has failed.
     ExplainRevert(String),
     Import,
-    Discard,
+    /// With the command that must leave its branch first.
+    Discard(Option<String>),
     /// A discard that also takes an earlier version out of the merged branch.
-    Revert,
+    Revert(Option<String>),
 }
 
 /// What to know before a merge.
@@ -139,13 +170,22 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
     let log = means.has_started.then_some(Step::Log);
     let diff = means.branches.as_ref().map(|_| Step::Diff);
     let merge_log = means.last_merge.clone().map(Step::MergeLog);
-    let discard = Some(if facts.is_in_merged_branch { Step::Revert } else { Step::Discard });
+    let retry = (!means.is_scheduled).then_some(Step::Retry);
+    let leave = means.branches.as_ref().and_then(Branches::leave);
+    let discard = if facts.is_in_merged_branch {
+        Some(Step::Revert(leave.clone()))
+    } else {
+        Some(Step::Discard(leave.clone()))
+    };
     let steps = match reason {
-        WorkReason::Failed | WorkReason::MergeFailed if means.has_lost_session => {
+        WorkReason::Failed | WorkReason::MergeFailed
+            if means.has_agent && means.has_lost_session =>
+        {
             vec![Some(Step::ReplyInNewSession), discard]
         }
         WorkReason::FirstTurn | WorkReason::Reply => vec![Some(Step::Wait), Some(Step::Why)],
         WorkReason::Merge | WorkReason::Repair | WorkReason::Revert => vec![Some(Step::Wait)],
+        WorkReason::Question | WorkReason::Blocked if !means.has_agent => vec![log, discard],
         WorkReason::Question if facts.has_red_base => {
             vec![Some(Step::Reply), Some(after_red_base(facts, means))]
         }
@@ -156,8 +196,8 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
         }
         WorkReason::RedBase => vec![Some(after_red_base(facts, means))],
         WorkReason::CheckFailed if means.has_agent => vec![reply, discard],
-        WorkReason::CheckFailed | WorkReason::Failed => vec![log, Some(Step::Retry)],
-        WorkReason::Expired => vec![Some(Step::Retry)],
+        WorkReason::CheckFailed | WorkReason::Failed => vec![log, retry],
+        WorkReason::Expired => vec![retry],
         WorkReason::DependencyFailed => vec![Some(Step::Show)],
         WorkReason::Doubt if facts.location.is_open() => vec![diff, merge(MergeCost::Usual)],
         WorkReason::Doubt => vec![reply.or(log), discard],
@@ -170,7 +210,7 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
         }
         WorkReason::MergeFailed => vec![merge_log, merge(MergeCost::Usual)],
         WorkReason::PartlyTaken | WorkReason::Reverted | WorkReason::SetAside => {
-            vec![diff, Some(Step::Discard), merge(MergeCost::Usual)]
+            vec![diff, Some(Step::Discard(leave)), merge(MergeCost::Usual)]
         }
         WorkReason::ChangedSinceMerge => vec![diff, merge(MergeCost::Usual)],
         WorkReason::RevertFailed => vec![merge_log],
@@ -206,8 +246,8 @@ fn merge_step(facts: &Facts, means: &Means, cost: MergeCost) -> Option<Step> {
     let branches = means.branches.as_ref()?;
     match facts.location {
         Location::NotImported => Some(Step::Import),
-        Location::Unknown(Obscurity::RepositoryGone) => Some(Step::Discard),
-        Location::Unknown(Obscurity::GitFailed) | Location::BaseBranch => None,
+        Location::Unknown(Obscurity::RepositoryGone) => Some(Step::Discard(None)),
+        Location::Unknown(Obscurity::GitFailed) | Location::BaseBranch | Location::GoneBase => None,
         Location::Unknown(Obscurity::OtherHost) if branches.is_of_clone => None,
         _ if branches.is_of_clone => Some(take_own(branches)),
         _ => Some(Step::Merge(branches.destination.clone(), cost)),
@@ -217,11 +257,11 @@ fn merge_step(facts: &Facts, means: &Means, cost: MergeCost) -> Option<Step> {
 /// A merge checks the work again without running its agent, so it is the free way out.
 fn after_red_base(facts: &Facts, means: &Means) -> Step {
     let Some(branches) = &means.branches else { return Step::RetryOnNewBase };
-    if branches.is_of_clone {
-        return Step::ReplyToMerge(branches.destination.branch.clone());
+    match merge_step(facts, means, MergeCost::Recheck) {
+        Some(recheck) if !branches.is_of_clone => recheck,
+        _ if means.has_agent => Step::ReplyToMerge(branches.destination.branch.clone()),
+        _ => Step::RetryOnNewBase,
     }
-    let recheck = merge_step(facts, means, MergeCost::Recheck);
-    recheck.unwrap_or_else(|| Step::ReplyToMerge(branches.destination.branch.clone()))
 }
 
 /// In a worker's clone no merge asks the agent, so a reply must.
@@ -279,7 +319,10 @@ impl Step {
             Step::Take(destination, branch) => destination.take(branch),
             Step::AwaitRevert(name) => format!("leasehold wait {}", shell_word(name)),
             Step::ExplainRevert(name) => format!("leasehold why {}", shell_word(name)),
-            Step::Discard | Step::Revert => format!("leasehold discard {task}"),
+            Step::Discard(None) | Step::Revert(None) => format!("leasehold discard {task}"),
+            Step::Discard(Some(leave)) | Step::Revert(Some(leave)) => {
+                format!("{leave} && leasehold discard {task}")
+            }
         }
     }
 
@@ -312,16 +355,30 @@ impl Step {
             Step::AwaitRevert(_) => "waits until the discarded work has left the merged branch",
             Step::ExplainRevert(_) => "explains why the merged branch still has discarded work",
             Step::Import => "imports its branch",
-            Step::Discard => "drops it",
-            Step::Revert => "drops all of it, also the earlier version in the merged branch",
+            Step::Discard(_) => "drops it",
+            Step::Revert(_) => "drops all of it, also the earlier version in the merged branch",
         }
+    }
+
+    /// Whether it queues a copy of the task, which needs the values of the task's variables.
+    pub fn needs_variables(&self) -> bool {
+        matches!(
+            self,
+            Step::Reply
+                | Step::ReplyInNewSession
+                | Step::ReplyToMerge(_)
+                | Step::Retry
+                | Step::RetryOnNewBase
+                | Step::Merge(..)
+                | Step::Revert(_)
+        )
     }
 
     /// Whether the command misleads without its purpose.
     pub fn has_condition(&self) -> bool {
         matches!(
             self,
-            Step::RetryOnNewBase | Step::Revert | Step::AwaitRevert(_) | Step::ExplainRevert(_)
+            Step::RetryOnNewBase | Step::Revert(_) | Step::AwaitRevert(_) | Step::ExplainRevert(_)
         ) || matches!(self, Step::Merge(_, cost) if *cost != MergeCost::Usual)
     }
 }

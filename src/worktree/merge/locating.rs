@@ -16,6 +16,8 @@ pub(crate) struct BranchFacts {
     /// Its place among the results of the merged branch, if that holds some version of it.
     pub rank: Option<usize>,
     pub has_branch: bool,
+    /// The directory in which that branch is checked out.
+    pub checkout: Option<String>,
     /// Whether its branch has moved since its task ended.
     pub is_extended: bool,
     /// Such as `conflicts with main in a.py`.
@@ -44,9 +46,11 @@ impl Repository {
     ) -> Result<BranchFacts> {
         let work = self.extended(recorded)?;
         let offer = target.offer(&work);
+        let branch = self.branch_of(recorded)?;
         let mut facts = BranchFacts {
             rank: target.entries.iter().rposition(|entry| entry.work.tree_id == work.tree_id),
-            has_branch: self.branch_of(recorded)?.is_some(),
+            has_branch: branch.is_some(),
+            checkout: branch.and_then(|(_, branch)| branch.checkout.clone()),
             is_extended: work.head != recorded.head,
             ..BranchFacts::default()
         };
