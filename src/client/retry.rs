@@ -260,6 +260,10 @@ impl Queue {
                 InvalidArgument { what, given, rule: "give one task by its id or name" }.into()
             );
         }
+        if let Some(first) = options.replacement.as_ref().and_then(|it| it.task.settings.reply_to())
+        {
+            report.warnings.extend(Box::pin(self.edits_warning(first)).await?);
+        }
         if selection.statuses != [Status::Cancelled] {
             self.meter.advise(HALF_RETRIED.into());
         }

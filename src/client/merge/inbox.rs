@@ -1,7 +1,7 @@
 //! Reads the results of tasks with a worktree from the store and from git, and their merged branches.
 
 use std::collections::{HashMap, HashSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -29,7 +29,7 @@ use crate::store::ops::{
     stored_turns, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
-use crate::worktree::{BranchSummary, Search, listed};
+use crate::worktree::{BranchSummary, Search, has_uncommitted, listed};
 
 /// A piece of work with its state.
 #[derive(Debug, Clone)]
@@ -114,19 +114,40 @@ impl Queue {
         Ok(merges)
     }
 
-    /// Warns that a reply to partly taken work will drop the rest.
+    /// Warns that a reply to partly taken work will drop the rest, or else of [edits](Queue::edits_warning) that it lacks.
     pub(in crate::client) async fn rest_warning(
         &self,
         task: &Run,
     ) -> Result<Option<String>, Error> {
-        let entry = self.inbox_of(vec![self.source_of(task).await?]).await?.pop();
-        Ok(entry.and_then(|Entry { stored, git, .. }| {
+        let id = self.source_of(task).await?;
+        let entry = self.inbox_of(vec![id.clone()]).await?.pop();
+        let rest = entry.and_then(|Entry { stored, git, .. }| {
             let rest = listed(git.branch.rest)?;
             Some(format!(
                 "the reply starts from {}, and drops what you have not taken of {rest}; that stays in commit {:.10}",
                 stored.base_branch, stored.work.head
             ))
-        }))
+        });
+        if rest.is_some() { Ok(rest) } else { self.edits_warning(&id).await }
+    }
+
+    /// Warns that a reply to this task will not see what the user has edited in a checkout of its branch.
+    pub(in crate::client) async fn edits_warning(&self, id: &str) -> Result<Option<String>, Error> {
+        let Some(Entry { stored, git, .. }) = self.inbox_of(vec![id.into()]).await?.pop() else {
+            return Ok(None);
+        };
+        // The edits in the task's own worktree are committed before the reply starts.
+        let Some(checkout) = git.branch.checkout.filter(|path| *path != stored.tree.path) else {
+            return Ok(None);
+        };
+        let path = PathBuf::from(&checkout);
+        Ok(match off_thread(move || has_uncommitted(&path, &[])).await {
+            Ok(false) => None,
+            Ok(true) => Some(format!(
+                "warning: the reply will not see the uncommitted changes in {checkout}; to include them, commit them before it starts"
+            )),
+            Err(error) => Some(format!("warning: cannot look for changes in {checkout}: {error}")),
+        })
     }
 
     /// Whether the merge queue has stopped at this task, and the user has merged the work by hand.
