@@ -25,6 +25,8 @@ pub use crate::client::studio::{
     account_variables, environment_of_run, probe_accounts_of_runs, refresh_keys_of_runs, submit_run,
 };
 pub use crate::client::work_state::{is_piece_of_work, without_routine_merges};
+pub use crate::client::takeover::{Account, Handover, Resumption, Site, handover};
+pub use crate::client::work_details::{FailedCheck, advice_for, failed_check, unfinished_task};
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::isolated_reply::Unconfined;
@@ -32,6 +34,7 @@ pub use crate::domain::isolation::Exposed;
 pub use crate::domain::resources::{OMP_THREADS, TASK_CPUS, memory_in_words};
 pub use crate::domain::sizes::{SIZE_FIELDS, parse_memory};
 pub use crate::domain::title::{BODIES, TITLE};
+pub use crate::domain::why::answer::Explanation;
 pub use crate::domain::why::limits::of_limits;
 pub use crate::domain::why::resources::SIZE;
 pub use crate::environment::names::is_agents_variable;

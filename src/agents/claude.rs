@@ -62,6 +62,8 @@ pub(super) static AGENT: Agent = Agent {
     event_flags: &["--output-format", "stream-json", "--verbose"],
     resume: "--resume",
     directory_flags: &[],
+    home_variable: "CLAUDE_CONFIG_DIR",
+    has_sessions_per_directory: false,
     stdin_prompt: None,
     access_flags: settings::access_flags,
     worktree_flag: Some("--disallowedTools=EnterWorktree,Agent(isolation:worktree)"),

@@ -33,6 +33,8 @@ pub(super) static AGENT: Agent = Agent {
     event_flags: &["--json"],
     resume: "resume",
     directory_flags: &["-C", "--cd"],
+    home_variable: "CODEX_HOME",
+    has_sessions_per_directory: false,
     stdin_prompt: Some("-"),
     access_flags,
     worktree_flag: None,

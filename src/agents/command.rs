@@ -136,6 +136,22 @@ impl Agent {
         [head, &owned(&[self.resume, "{session}"]), tail].concat()
     }
 
+    /// The command that continues a session in a terminal, in the current directory. It keeps what precedes the agent's
+    /// program in the `command` of its kind, such as `env NAME=VALUE`. Nothing if a script hides that program.
+    pub(crate) fn interactive(&self, command: &[String], session: &str) -> Option<Vec<String>> {
+        let program = command.iter().position(|word| word.rsplit('/').next() == Some(self.name))?;
+        let start = &command[..=program];
+        // Only a worker can fill a placeholder.
+        if start.iter().any(|word| word.contains('{')) {
+            return None;
+        }
+        let mut words = [start, &owned(&[self.resume, session])].concat();
+        if let Some(flag) = self.directory_flags.first() {
+            words.extend(owned(&[flag, "."]));
+        }
+        Some(words)
+    }
+
     /// Why a kind with this command cannot follow these options.
     pub fn refusal(&self, command: &[String], options: &AgentOptions) -> Option<String> {
         let is_shell = command.first().is_some_and(|program| program.ends_with("sh"));

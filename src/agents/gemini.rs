@@ -29,6 +29,8 @@ pub(super) static AGENT: Agent = Agent {
     event_flags: &["--output-format", "stream-json"],
     resume: "--resume",
     directory_flags: &[],
+    home_variable: "GEMINI_CLI_HOME",
+    has_sessions_per_directory: true,
     stdin_prompt: None,
     access_flags,
     worktree_flag: None,

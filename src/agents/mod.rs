@@ -85,6 +85,10 @@ pub struct Agent {
     resume: &'static str,
     /// The spellings of the flag that sets the directory, if a resumed session would otherwise return to its first one.
     directory_flags: &'static [&'static str],
+    /// The variable that names the directory with its login and its sessions.
+    pub(crate) home_variable: &'static str,
+    /// Whether it finds a session only in the directory where that began.
+    pub(crate) has_sessions_per_directory: bool,
     /// The argument that makes the agent read its prompt from standard input.
     stdin_prompt: Option<&'static str>,
     access_flags: AccessFlags,

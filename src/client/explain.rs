@@ -5,11 +5,12 @@ use std::collections::{HashMap, HashSet};
 use crate::domain::json::{Map, Value};
 use crate::environment::Environment;
 
+use super::find::Named;
 use super::{NewTask, Queue};
 use crate::domain::capability::{SNAPSHOTS, are_permitted};
 use crate::domain::claim_plan::{lacking_plan, required_tokens};
 use crate::domain::limit::{Limit, used};
-use crate::domain::pause::Scope;
+use crate::domain::pause::{Scope, TaskPause};
 use crate::domain::programs::Programs;
 use crate::domain::reason::ReasonCode;
 use crate::domain::resources::Amounts;
@@ -19,8 +20,8 @@ use crate::domain::status::Status;
 use crate::domain::task::{COMMAND, WORKFLOW};
 use crate::domain::why::resources::free_resources;
 use crate::domain::why::{
-    Finding, Key, NOT_BEFORE, SLOTS, SeenLimit, SeenWorker, Surroundings, View, broken_sandboxes,
-    explain_with_quotas, full_workers, move_advice, paused, unprepared_hosts,
+    EARLIER_TURN, Finding, Key, NOT_BEFORE, SLOTS, SeenLimit, SeenWorker, Surroundings, View,
+    broken_sandboxes, explain_with_quotas, full_workers, move_advice, paused, unprepared_hosts,
 };
 use crate::domain::words::short_id;
 use crate::domain::workflow::{self, BegunStep, Progress};
@@ -28,8 +29,9 @@ use crate::domain::{QueueTime, gpus, payload};
 use crate::error::Error;
 use crate::process::machine_lock::LockState;
 use crate::store::ops::{
-    Circumstances, SeeCircumstances, WorkerReport, count_ahead, find_key, find_task, host_reports,
-    list_steps, members_among, sandboxed_items, snapshots_of, task_pauses, traits_of,
+    Circumstances, SeeCircumstances, Turns, WorkerReport, count_ahead, find_key, find_task,
+    host_reports, list_steps, members_among, sandboxed_items, snapshots_of, task_pauses, traits_of,
+    turns_of,
 };
 use crate::store::{Run, Worker};
 
@@ -128,6 +130,9 @@ impl Queue {
             items = self.read(sandboxed_items(ids)).await?;
         }
         let interrupted = self.interrupted(tasks).await?;
+        let awaiting =
+            open().filter(|it| it.has_prompt() && circumstances.awaited.contains_key(&it.id));
+        let turns = self.read(turns_of(awaiting.map(|task| task.id.clone()).collect())).await?;
         let findings = |task: &Run| {
             // Nothing else about such a row matters.
             if let Some(unclaimed) = unclaimed_workflow(task) {
@@ -135,7 +140,7 @@ impl Queue {
             }
             let lost = lost.remove(&task.id);
             let is_interrupted = interrupted.contains(&task.id);
-            let view = View { is_interrupted, ..view(task, &circumstances) };
+            let view = View { is_interrupted, ..view(task, &circumstances, &turns) };
             let obstacle_of =
                 |id: &str| traits.get(&task.id)?.blocked_by(&reports.get(id)?.obstacles);
             let hosts = match traits.is_empty() {
@@ -202,11 +207,28 @@ impl Queue {
             .await?;
         let pauses: HashMap<_, _> = pauses.iter().map(|pause| (&pause.id, pause)).collect();
         let batches: HashMap<_, _> = members.iter().map(|it| (&it.task_id, &it.batch_id)).collect();
-        let finding = |id: &String| {
-            let pause = pauses.get(id).or_else(|| pauses.get(batches.get(id)?));
-            (id.clone(), paused(id, pause.copied(), now))
-        };
-        Ok(ids.iter().map(finding).collect())
+        let mut found = HashMap::new();
+        for id in &ids {
+            let pause = pauses.get(id).or_else(|| pauses.get(batches.get(id)?)).copied();
+            let word = match pause {
+                // A list shows no advice, and must not look up a name for each row.
+                Some(pause) if tasks.len() > 1 || self.is_meant(pause).await? => pause.label(),
+                Some(pause) => &pause.id,
+                None => id,
+            };
+            found.insert(id.clone(), paused(word, pause, now));
+        }
+        Ok(found)
+    }
+
+    /// Whether the name of a paused task or batch still means it, and not a newer one.
+    async fn is_meant(&self, pause: &TaskPause) -> Result<bool, Error> {
+        match self.named(pause.label()).await {
+            Ok(Named::Task(task)) => Ok(task.id == pause.id),
+            Ok(Named::Batch(batch)) => Ok(batch.id == pause.id),
+            Err(Error::NotFound { .. } | Error::Ambiguous { .. }) => Ok(false),
+            Err(error) => Err(error),
+        }
     }
 
     /// Returns the progress of a workflow. Other tasks have no progress.
@@ -356,7 +378,11 @@ fn progress(run: &Run, begun: Vec<BegunStep>) -> Option<Progress> {
     Some(Progress { plan, begun })
 }
 
-fn view(run: &Run, seen: &Circumstances) -> View {
+fn view(run: &Run, seen: &Circumstances, turns: &Turns) -> View {
+    let label = |id: &String| {
+        let is_own = turns.of(&run.id).any(|turn| turn == id);
+        if is_own { EARLIER_TURN.into() } else { label(id, seen) }
+    };
     let beside = seen.beside.get(&run.id).copied().unwrap_or_default();
     let needs = run.required_capabilities.as_ref().map(|text| text.0.as_str());
     let status = status(run);
@@ -385,7 +411,7 @@ fn view(run: &Run, seen: &Circumstances) -> View {
         progress: is_open_workflow.then(begun).and_then(|begun| progress(run, begun)),
         after: match seen.awaited.get(&run.id) {
             Some(awaited) => {
-                awaited.iter().map(|(id, status)| (label(id, seen), status.clone())).collect()
+                awaited.iter().map(|(id, status)| (label(id), status.clone())).collect()
             }
             None => Vec::new(),
         },

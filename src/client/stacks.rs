@@ -10,11 +10,13 @@ use super::{Queue, TaskRef};
 use crate::domain::batch::Batch;
 use crate::domain::capability::is_stacked_turn;
 use crate::domain::status::Status;
-use crate::domain::why::{Finding, behind, behind_merge};
+use crate::domain::why::{EARLIER_TURN, Finding, behind, behind_merge};
 use crate::domain::work::order::{Earlier, Order};
 use crate::error::Error;
 use crate::store::Run;
-use crate::store::ops::{Release, members_among, merges_before, pending_merges, stacked_order};
+use crate::store::ops::{
+    Release, members_among, merges_before, pending_merges, stacked_order, turns_of,
+};
 
 /// A stacked task that cannot start until you reply to earlier work, merge it or discard it. No wait includes such a task.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -136,8 +138,12 @@ impl Queue {
             .map(|it| (it.id.clone(), it.to_string()))
             .collect();
         let name = |id: &String| names.get(id).map(String::as_str);
+        let turns = self.read(turns_of(ids.clone())).await?;
         let finding = |id: String| {
             let finding = match waits.get(&id) {
+                Some(wait) if turns.of(&id).any(|turn| *turn == wait.after) => {
+                    behind(EARLIER_TURN, wait.stuck_behind.as_ref().and_then(name))
+                }
                 Some(wait) => behind(name(&wait.after)?, wait.stuck_behind.as_ref().and_then(name)),
                 None => behind_merge(name(&merges.get(&id)?.task_id)?),
             };

@@ -1,5 +1,6 @@
 //! Explains why a task is waiting, running or ended.
 
+pub(crate) mod answer;
 mod gpus;
 mod hosts;
 pub(crate) mod limits;
@@ -26,7 +27,7 @@ use crate::domain::describe::quoted;
 use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::host_name::HostName;
 use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
-use crate::domain::scheduling::pause::{Pause, TaskPause};
+use crate::domain::scheduling::pause::{Pause, Scope, TaskPause};
 use crate::domain::scheduling::resources::of_token as amount_of;
 use crate::domain::scheduling::stagger;
 use crate::domain::tasks::capability::{
@@ -94,6 +95,8 @@ pub const SLOTS: &str = "slots";
 pub(crate) const NOT_BEFORE: &str = "not before";
 /// The check for a task's place in the queue.
 const PLACE: &str = "place";
+/// Stands for an awaited task of the same work, whose name would be that of the waiting task.
+pub(crate) const EARLIER_TURN: &str = "its earlier turn";
 
 /// Runs all checks that matter for the task's status.
 pub fn explain(view: &View, around: &Surroundings) -> Vec<Finding> {
@@ -125,15 +128,15 @@ pub(crate) fn full_workers(
     Some(Finding { check: SLOTS, blocks: true, what, short: "waiting for a slot".into() })
 }
 
-/// Reports that a task is paused, by itself or with its batch.
-pub(crate) fn paused(task_id: &str, pause: Option<&TaskPause>, now: f64) -> Finding {
-    let (what, label) = match pause {
+/// Reports that a task is paused, by itself or with its batch. `word` is the name or the id that resumes it.
+pub(crate) fn paused(word: &str, pause: Option<&TaskPause>, now: f64) -> Finding {
+    let what = match pause {
         Some(pause @ TaskPause { since, by, reason, .. }) => {
-            (pause_in_words(now - since, by, pause, reason.as_deref()), pause.label())
+            pause_in_words(now - since, by, pause, reason.as_deref())
         }
-        None => ("it is paused".into(), task_id),
+        None => "it is paused".into(),
     };
-    let what = format!("{what}; run `leasehold resume {}`", quoted(label));
+    let what = format!("{what}; run `leasehold resume {}`", quoted(word));
     Finding { check: "pause", blocks: true, what, short: "paused".into() }
 }
 
@@ -246,7 +249,11 @@ impl Findings {
         let holds = |pause: &&Pause| pause.scope.has(&view.kind, &view.target);
         for Pause { scope, since, by, reason } in around.pauses.iter().filter(holds) {
             let what = pause_in_words(around.now - since, by, scope, reason.as_deref());
-            self.block("pause", what, "paused");
+            let flag = match scope {
+                Scope::Queue => String::new(),
+                _ => format!(" --{} {}", scope.word(), quoted(scope.value())),
+            };
+            self.block("pause", format!("{what}; run `leasehold resume{flag}`"), "paused");
         }
     }
 
@@ -511,7 +518,8 @@ impl Findings {
                 "waiting_dependency" | "retry_wait" => "waiting",
                 status => status,
             };
-            let what = format!("waiting for dependency {task}, which is {status}");
+            let noun = if task == EARLIER_TURN { "" } else { "dependency " };
+            let what = format!("waiting for {noun}{task}, which is {status}");
             self.block(TASK, what, format!("after {task}"));
         }
     }
@@ -588,12 +596,12 @@ impl Findings {
                 format!("it {}: {}", view.status_phrase(), why.unwrap_or_default())
             }
             Some(0) if view.status == Status::Failed => {
-                "it failed although its own process succeeded; run `leasehold show` for the reason"
+                "it failed although its own process succeeded; run `leasehold show TASK` for the reason"
                     .into()
             }
             Some(code) if view.status == Status::Failed => {
                 format!(
-                    "it failed with exit code {code}; run `leasehold show` for its host and last output"
+                    "it failed with exit code {code}; run `leasehold show TASK` for its host and last output"
                 )
             }
             _ => view.status_text(),

@@ -7,6 +7,7 @@ pub(crate) mod outputs;
 pub(crate) mod patch;
 pub(crate) mod reasons;
 pub(crate) mod results;
+pub(crate) mod takeover;
 pub(crate) mod tasks;
 pub(crate) mod times;
 pub(crate) mod work;

@@ -302,7 +302,7 @@ fn a_task_without_its_snapshot_waits_and_says_why() {
             damage(&snapshots(bench)[0].with_extension("")).unwrap();
             bench.work(&["--once"]);
             assert_eq!(bench.run(&id).status, "queued");
-            assert_has(run(bench, &["why", &id]), "! environment: its environment snapshot");
+            assert_has(run(bench, &["why", &id]), "is waiting: its environment snapshot");
             with(bench, "MY_KEY=new", &["edit", &id, "--refresh-env"]);
             work(bench, &[]);
             assert_eq!(run(bench, &["log", &id]), "new");

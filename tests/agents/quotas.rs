@@ -79,7 +79,7 @@ fn a_running_task_reports_the_usage_and_its_end_keeps_a_newer_reading() {
         let words = ["worker", "--allow-command", "claude", "-j", "3", "--until-empty"];
         let mut worker = Worker::start(program(bench, &words), bench.log_file());
         bench.until_status(&long, "running");
-        assert_has(run(bench, &["why", &short]), "! limit: the limit claude is full: one task");
+        assert_has(run(bench, &["why", &short]), "waiting: the limit claude is full: one task");
         report("low", 0.55);
         bench.until_status(&short, "completed");
         report("end", 0.55);

@@ -26,7 +26,7 @@ fn the_result_is_stored_and_the_log_keeps_its_bytes() {
             json!([task["answer"], task["cost_usd"], task["needs_attention"]]),
             json!([ANSWER, 0.018, false])
         );
-        assert!(run(bench, &["show", &id]).starts_with("answer:\n  The work is done."));
+        assert_has(run(bench, &["show", &id]), "\nanswer:\n  The work is done.");
         assert_eq!(run(bench, &["log", &id]), recording("claude/work.stdout").trim_end());
         assert_eq!(run(bench, &["log", &id, "--transcript", "-n", "1"]), "- second finding");
         if bench.engine() == "postgres" {

@@ -2,6 +2,7 @@
 
 import json
 import os
+import subprocess
 import time
 from pathlib import Path
 
@@ -185,6 +186,17 @@ class AgentTest(RepositoryTest):
         until(lambda: "is closed: Manual authorization is required" in run("why", "t"))
         run("cancel", "t")
         run("limit", "open", "gemini")
+
+    def test_a_reply_continues_after_the_turns_of_its_user(self):
+        # These arguments answer one prompt without a terminal.
+        for agent, unattended in ("claude", "claude -p"), ("codex", "codex exec"):
+            run("agent", agent, "--name", agent, "--wait", "script: write a.txt")
+            shown = dict(line.split(": ", 1) for line in run("show", agent).splitlines() if line.startswith("to "))
+            resume = shown["to continue its session there"].replace(agent, unattended, 1).removesuffix(" -C .")
+            line = f"{shown['to try it']} && {resume} 'script: say by-hand' && git switch main"
+            subprocess.run(line, shell=True, check=True, stdin=subprocess.DEVNULL, capture_output=True)
+            run("reply", agent, "--wait", "script: say later")
+            self.assertIn("by-hand", json.dumps(requests()[-1]))
 
     def test_gemini_edits_a_file_and_takes_a_reply(self):
         env = {**os.environ, **start_gemini_model(self)}

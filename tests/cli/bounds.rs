@@ -37,7 +37,7 @@ fn a_short_answer_reads_a_bounded_number_of_rows() {
             (&["list"], "more than 10000 older tasks"),
             (&["list", "--status", "failed"], "failed"),
             (&["add", "--", "true"], ""),
-            (&["why", "first"], "tasks ahead of it in the queue"),
+            (&["why", "first", "--all"], "tasks ahead of it in the queue"),
             (&["show", "first"], "name: first"),
         ] {
             let mut command = cli.command(words);

@@ -29,8 +29,9 @@ fn every_command_shows_a_pause_and_resume_needs_its_exact_scope() {
         let why = cli.run(&["why", &flow]).done();
         let lines: Vec<&str> = why.lines().collect();
         assert!(
-            lines[0].starts_with("! pause: paused ")
-                && lines[0].ends_with(" s ago by operator ada: the whole queue"),
+            lines[0].contains(" is waiting: paused ")
+                && lines[0]
+                    .ends_with(" s ago by operator ada: the whole queue; run `leasehold resume`"),
             "{why}"
         );
         assert!(
@@ -62,7 +63,7 @@ fn every_command_shows_a_pause_and_resume_needs_its_exact_scope() {
             output.ends_with("; still paused: the kind \"flow\", the target \"daytona\"\n"),
             "{output}"
         );
-        assert!(cli.run(&["why", &agent]).done().starts_with("! worker: "));
+        assert!(cli.run(&["why", &agent]).done().contains(" is waiting: no worker "));
         let output = as_ada(&["resume", "--all"]);
         assert!(output.starts_with("not paused: the whole queue; still paused: "), "{output}");
         as_ada(&["resume", "--target", "daytona"]);

@@ -15,14 +15,15 @@ fn why_names_what_a_queued_task_waits_for() {
         let first = cli.submit(&["agent"]);
         let id = cli.submit(&["agent", "--needs", "gpu-exclusive", "--expires", "1h"]);
         let output = cli.run(&["why", &first]).done();
-        assert!(
-            output.contains("! worker: no worker is running: run `leasehold start`"),
-            "{output}"
-        );
+        let answer = "is waiting: no worker is running: run `leasehold start`\n";
+        assert_eq!(output, format!("task {first:.8} {answer}"));
 
         cli.add_worker("new", "[]", 1);
         cli.add_worker("old", "[\"gpu-exclusive\"]", 1000);
         let output = cli.run(&["why", &id]).done();
+        assert!(output.lines().next().unwrap().contains("no worker has gpu-exclusive"), "{output}");
+        assert!(!output.contains("target"), "{output}");
+        let output = cli.run(&["why", &id, "--all"]).done();
         for line in [
             "! capability: \"gpu-exclusive\" is advertised by 0 of 1 live workers (1 stale)\n",
             "  target: the target \"host\" is served by 1 of 1 live workers (1 stale)\n",
@@ -66,7 +67,7 @@ fn why_names_what_a_queued_task_waits_for() {
         // Another test may be starting a process, which inherits the open lock file until it executes its program.
         // So closing the file may not release the lock.
         flock(&lock, FlockOperation::Unlock).unwrap();
-        let output = cli.run(&["why", &id, "--lock-dir", directory]).done();
+        let output = cli.run(&["why", &id, "--lock-dir", directory, "--all"]).done();
         assert!(output.contains("  machine lock: \"gpu-exclusive\": "), "{output}");
     }
 }
@@ -77,16 +78,15 @@ fn why_describes_waiting_running_and_ended_tasks() {
         let cli = Cli::with_store(engine);
         let later = cli.submit(&["agent", "--after", "1h"]);
         let output = cli.run(&["why", &later]).done();
-        assert!(output.starts_with("! status: it is waiting: "), "{output}");
-        assert!(output.contains("! not before: it can start in 1 h"), "{output}");
+        assert_eq!(output, format!("task {later:.8} is waiting: it can start in 1 h\n"));
         cli.run(&["cancel", &later]).done();
         let output = cli.run(&["why", &later]).done();
-        assert!(output.starts_with("  ended: it was cancelled: "), "{output}");
+        assert_eq!(output, format!("task {later:.8} was cancelled before it started\n"));
         // This worker advertises no adapter for workflows. No worker of lionagi does.
         cli.add_worker("silent", "[]", 1);
         let plan = r#"steps:=[{"name": "ask", "kind": "agent"}]"#;
         let workflow = cli.submit(&["workflow", "--arg", plan]);
-        let output = cli.run(&["why", &workflow]).done();
+        let output = cli.run(&["why", &workflow, "--all"]).done();
         for line in [
             "! adapter: no live worker runs the kind \"workflow\": run `leasehold start`\n",
             "! worker: all requirements are met by 0 of 1 live workers\n",

@@ -11,7 +11,8 @@ fn what_if(cli: &Cli, words: &[&str]) -> Answer {
 
 /// The findings for a submit with these arguments: `check: what`, with a `!` if the finding blocks the task.
 fn findings(cli: &Cli, words: &[&str]) -> Vec<String> {
-    what_if(cli, words).done().lines().map(|line| line.trim_start().to_owned()).collect()
+    let all = what_if(cli, &[&["--all"], words].concat()).done();
+    all.lines().skip(1).map(|line| line.trim_start().to_owned()).collect()
 }
 
 #[test]
@@ -40,6 +41,8 @@ fn what_if_says_why_a_task_would_be_refused_and_creates_nothing() {
         let all = findings(&cli, &["agent"]);
         assert_eq!(all[0], "submit: it would be stored in a new store");
         assert!(all[1].starts_with("! start: it would wait; worker: "), "{all:?}");
+        let answer = "it would be stored in a new store, and would wait: no worker is running";
+        assert!(what_if(&cli, &["agent"]).done().starts_with(answer));
         assert!(cli.is_untouched());
     }
 }

@@ -32,6 +32,14 @@ class TodoTest(RemoteTest):
         leasehold("todo", "TODO.md", "--wait")
         self.assertEqual(git("show", f"{MERGED}:log").split(), ["one", "two"])
 
+    def test_show_prints_no_path_of_the_box_as_a_command(self):
+        plan("touch one")
+        leasehold("todo", "--wait")
+        shown = leasehold("show", "todo.1").stdout
+        self.assertIn("\nto try it: git switch leasehold/todo.1\n", shown)
+        self.assertNotIn("--resume", shown)
+        git("switch", "leasehold/todo.1")
+
     def test_a_discard_goes_by_the_references_of_the_laptop(self):
         plan("touch pushed", "touch secret", "touch last")
         leasehold("todo", "--wait")

@@ -33,7 +33,7 @@ fn a_task_without_an_adapter_stays_queued_says_so_and_blocks_no_other() {
         }
         assert!(!bench.file("ran").exists(), "a task ran as another kind");
         let _worker = bench.worker(&[]).ready();
-        let line = "! adapter: no live worker runs the kind \"strange\": ";
+        let line = "is waiting: no live worker runs the kind \"strange\": ";
         until(|| {
             let why = bench.program(["why", &ids[0]]).output().unwrap();
             let why = String::from_utf8(why.stdout).unwrap();

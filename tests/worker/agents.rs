@@ -66,7 +66,7 @@ fn a_used_up_quota_parks_the_task_and_closes_the_limit_for_all() {
         let other = submit(bench, "codex", &[]);
         bench.until_status(&other, "completed");
         assert_eq!(bench.run(&second).status, "queued");
-        assert!(printed(bench, &["why", &second]).contains("! limit: the limit claude is closed"));
+        assert!(printed(bench, &["why", &second]).contains("the limit claude is closed"));
 
         printed(bench, &["limit", "open", "claude"]);
         bench.until_status(&first, "completed");

@@ -160,7 +160,8 @@ fn a_task_waits_for_its_older_attempt_to_end_and_why_says_so() {
         bench.until_status(&behind, "completed");
         let run = bench.run(&id);
         assert_eq!((run.status.as_str(), run.lease_attempts), ("queued", 0));
-        let why = String::from_utf8(bench.program(["why", &id]).output().unwrap().stdout).unwrap();
+        let why = String::from_utf8(bench.program(["why", &id, "--all"]).output().unwrap().stdout)
+            .unwrap();
         assert!(why.contains("\n! older copy: the task is still alive on this machine"), "{why}");
         drop(older_attempt);
         bench.until_status(&id, "completed");

@@ -47,7 +47,7 @@ fn a_kept_task_outlasts_its_lease_beside_a_worker_with_other_directories() {
             .raw()
             .run("PRAGMA busy_timeout = 30000; UPDATE schedule_runs SET lease_expires_at = 1");
         assert_eq!(bench.run(&id).lease_expires_at, None);
-        assert!(printed(bench, &["why", &id]).contains("a lock keeps its lease"));
+        assert!(printed(bench, &["why", &id, "--all"]).contains("a lock keeps its lease"));
         bench.assert_consistent();
 
         printed(bench, &["stop", "--detach"]);

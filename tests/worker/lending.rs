@@ -32,7 +32,7 @@ fn why_names_a_full_worker() {
         let _worker = bench.worker(&["-j", "1"]);
         until_started(bench, 1);
         let why = printed(bench, &["why", &second]);
-        assert!(why.contains("! slots: no slot is free, 1 of 1 in use"), "{why}");
+        assert!(why.contains("is waiting: no slot is free, 1 of 1 in use"), "{why}");
     });
 }
 

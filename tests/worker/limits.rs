@@ -34,7 +34,7 @@ fn a_limit_holds_for_all_workers_and_keeps_no_other_task_waiting() {
         let why = printed(bench, &["why", &waiting]);
         let by = &held[..8];
         assert!(
-            why.contains(&format!("! limit: the limit repo:shop is full, 1 of 1 in use: {by}")),
+            why.contains(&format!("is waiting: the limit repo:shop is full, 1 of 1 in use: {by}")),
             "{why}"
         );
         assert!(
@@ -62,7 +62,7 @@ fn a_closed_limit_opens_by_itself_or_by_hand() {
         let free = bench.submit_script(&[], "true");
         bench.until_status(&free, "completed");
         let why = printed(bench, &["why", &ids[0]]);
-        let closed = "! limit: the limit by-hand is closed (a bill): it opens in 1 h";
+        let closed = "is waiting: the limit by-hand is closed (a bill): it opens in 1 h";
         assert!(why.contains(closed) && why.contains("leasehold limit open by-hand"), "{why}");
         printed(bench, &["limit", "open", "by-hand"]);
         bench.until_status(&ids[0], "completed");

@@ -375,7 +375,7 @@ fn an_exclusive_task_does_not_block_other_machines() {
         bench.work(&once);
         assert_untouched(bench, &second);
         let why = || {
-            let output = bench.program(["why", &second]).output().unwrap();
+            let output = bench.program(["why", &second, "--all"]).output().unwrap();
             String::from_utf8(output.stdout).unwrap()
         };
         assert!(why().contains("! key: "), "{}", why());

@@ -27,7 +27,7 @@ fn a_task_starts_when_those_that_it_waits_for_have_ended() {
         bench.until_status(&lint, "failed");
         bench.until_status(&build, "running");
         let why = printed(bench, &["why", "test"]);
-        assert!(why.contains("! task: waiting for dependency build, which is running"), "{why}");
+        assert!(why.contains("test is waiting for dependency build, which is running"), "{why}");
         let list = printed(bench, &["list"]);
         assert!(list.contains("after build") && list.contains("after test"), "{list}");
         std::fs::write(bench.file("go"), "").unwrap();

@@ -87,7 +87,7 @@ fn a_large_task_is_not_starved_and_why_names_what_is_missing() {
         hold(bench, "plain", "");
         let _second = bench.worker(&options);
         assert_eq!(started(bench, 3), "a memory plain");
-        until_printed(bench, &["why", "big"], "! resources: it needs 4 CPUs, and ");
+        until_printed(bench, &["why", "big"], "big is waiting: it needs 4 CPUs, and ");
         assert!(printed(bench, &["why", "big"]).contains(" has 3 of 4 CPUs free"));
         assert!(printed(bench, &["list"]).contains("waiting for 4 CPUs"));
         until_printed(bench, &["why", "small"], "reserved for an older task");

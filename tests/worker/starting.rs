@@ -28,7 +28,7 @@ fn a_worker_with_a_full_disk_reports_the_problem_and_leaves_its_tasks_to_others(
         let claimed: i32 = ids.iter().map(claims).sum();
         assert!(claimed <= 4, "{claimed} claims: {}", full.log());
 
-        let why = answer(bench, &["why", &ids[7]]);
+        let why = answer(bench, &["why", &ids[7], "--all"]);
         let blocked = why.lines().find(|line| line.starts_with("! trouble: worker "));
         let blocked = blocked.unwrap_or_else(|| panic!("{why}"));
         assert!(blocked.contains("cannot start tasks: ") && blocked.contains("No space"), "{why}");
@@ -97,7 +97,7 @@ fn a_command_waits_for_a_worker_that_allows_it_and_blocks_no_other() {
         assert!(mine.iter().all(|id| bench.run(id).status == "completed"));
 
         let _other = allowing(bench, "true", &[]).ready();
-        let wanted = "! command: no live worker allows the command \"cat\": start one with --allow-command cat\n";
+        let wanted = "is waiting: no live worker allows the command \"cat\": start one with --allow-command cat\n";
         for id in [&waiting[0], &waiting[119]] {
             until(|| {
                 let why = answer(bench, &["why", id]);
@@ -131,7 +131,7 @@ fn an_agent_task_waits_for_a_worker_with_li() {
         for id in &ids {
             until(|| {
                 let why = answer(bench, &["why", id]);
-                if why.contains("! adapter: no live worker has li") { Ok(()) } else { Err(why) }
+                if why.contains("is waiting: no live worker has li") { Ok(()) } else { Err(why) }
             });
             assert_eq!(bench.run(id).lease_attempts, 0);
         }

@@ -111,7 +111,7 @@ fn a_checkout_that_does_not_fit_is_deleted_and_waits_for_space() {
             let large = repo.add("large", &[], "true");
             let worker = repo.worker(&options);
             until(|| {
-                let why = repo.run(&["why", "large"]);
+                let why = repo.run(&["why", "large", "--all"]);
                 check(
                     why.contains("! last start: its worktree does not fit on the disk: it needs"),
                     why,

@@ -87,7 +87,7 @@ impl Repo<'_> {
         assert_eq!(shown["message"], served["message"]);
         assert_has(self.run(&["list", id]), &format!("  {state}  "));
         assert_has(self.run(&["show", id]), &format!("state: {state}"));
-        assert_has(self.run(&["why", id]), &format!("ended: {state}"));
+        assert_has(self.run(&["why", id]).lines().next().unwrap(), &format!(" {state}"));
         let waited = self.program(&["wait", id]).output().unwrap();
         if state != "done" {
             let said = String::from_utf8_lossy(&waited.stderr);

@@ -16,15 +16,15 @@ use leasehold::domain::limit;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::{COMMAND, WORKFLOW};
-use leasehold::internal::abridged;
-use leasehold::internal::proves;
+use leasehold::internal::{abridged, advice_for, proves};
 use leasehold::store::{EndedAttempt, HistoryEntry, Notification, Run};
 use leasehold::types::AgentOutcome;
 use serde::Serialize;
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::StoreOption;
-use crate::cli::args::tasks;
+use crate::cli::args::{agent_kinds, environment, tasks};
+use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::outline::{has_parts, outline};
@@ -35,16 +35,18 @@ use crate::view::harmless::{Terminal, harmless, last_redraw};
 use crate::view::merges::has_check;
 use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported, results_in_words};
+use crate::view::takeover::{Reader, takeover};
 use crate::view::tasks::{
     AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, duration_of, label_of, outcome_of,
     peak_memory_of,
 };
 use crate::view::times::now;
-use crate::view::work::{advice_in_words, in_words, shows_state};
+use crate::view::work::{in_words, shows_state};
 use crate::view::worktrees::{NO_CHANGES, NOT_COMMITTED, TaskWorktree, directory_of};
 
 /// Show one task: its result, settings, dependencies, attempts and latest transitions
 ///
+/// For work that has ended, it prints the commands that check out the result, run its check and continue its agent's session.
 /// For a batch, it shows the template, the progress and the first failures.
 ///
 /// Values of variables, values that look secret and the path of a webhook URL are shown as ***.
@@ -136,9 +138,23 @@ impl Show {
         let found = queue.why_each(std::slice::from_ref(task)).await?;
         let waits_for = reasons(locks, [task], found).pop().flatten().map(|why| masked(&why));
         let steps = queue.progress(&stored).await?.map(|progress| progress.words(now()));
+        let name = name_for(&queue, &work).await?;
+        let advice = advice_for(&queue, &work, &name, &environment::caller()).await?;
+        let reader = Reader {
+            box_host: forwarded().map(|this| this.laptop.host.clone()),
+            command_of_kind: |name| Some(agent_kinds::find(name)?.0.command.clone()),
+        };
+        let takeover = takeover(&queue, &work, &reader).await?;
+        // For a piece of work, the reason belongs to its state.
+        let (reason_of_work, waits_for) =
+            if shows_state(task, &work) { (waits_for, None) } else { (None, waits_for) };
         let paragraphs = [
+            head(&detail, &work, reason_of_work, &advice),
+            lines(
+                takeover.commands.into_iter().map(|(purpose, line)| (purpose.label(), Some(line))),
+            ) + &lines([("note", takeover.note)]),
             block("answer", reported.answer.as_deref()),
-            result(&detail, &reported, &work, &name_for(&queue, &work).await?),
+            result(&detail, &reported),
             worktree(&detail, merge_status.as_ref()),
             facts(&detail, &work, waits_for, steps),
             outlines(&detail),
@@ -168,24 +184,37 @@ fn block(name: &str, text: Option<&str>) -> String {
     if lines.is_empty() { lines } else { format!("{name}:\n{lines}") }
 }
 
-/// What the reader must not miss, and what an agent has reported.
-fn result(detail: &TaskDetail, reported: &Reported, work: &WorkSummary, name: &str) -> String {
+/// What the reader came for: the title, the state, the evidence and the next commands.
+fn head(
+    detail: &TaskDetail,
+    work: &WorkSummary,
+    waits_for: Option<String>,
+    advice: &[(String, &str)],
+) -> String {
     let task = &detail.task;
-    let total = detail.summary.total_cost.filter(|_| detail.summary.is_later_turn);
     let has_state = shows_state(task, work) || work.reason == WorkReason::Doubt;
-    let state = has_state.then(|| ("state", Some(in_words(work))));
-    let next = advice_in_words(work, name).into_iter().filter(|_| has_state && task.has_ended());
-    let head = lines(state.into_iter().chain(next.map(|advice| ("next", Some(advice)))));
     let is_asking = matches!(work.reason, WorkReason::Question | WorkReason::Blocked);
-    head + &evidence(detail, work)
-        + &lines([
-            (INTERRUPTED, detail.summary.is_interrupted.then(|| AFTER_INTERRUPTION.into())),
-            ("check", (is_asking && task.has_failed_check()).then(|| "failed".into())),
-            ("denied", attention_of(task).is_none().then(|| reported.denied_tools.join(", "))),
-            ("cost", reported.cost()),
-            ("cost of all turns", total.and_then(|cost| cost.in_words())),
-            ("session", reported.session_id.clone()),
-        ])
+    let state = lines([
+        ("title", detail.summary.title.clone()),
+        ("state", has_state.then(|| in_words(work))),
+        ("reason", waits_for),
+        (INTERRUPTED, detail.summary.is_interrupted.then(|| AFTER_INTERRUPTION.into())),
+        ("check", (is_asking && task.has_failed_check()).then(|| "failed".into())),
+    ]);
+    let next = advice.iter().filter(|_| has_state && task.has_ended());
+    let next = next.map(|(command, purpose)| ("next", Some(format!("`{command}` {purpose}"))));
+    state + &evidence(detail, work) + &lines(next)
+}
+
+/// What an agent has reported.
+fn result(detail: &TaskDetail, reported: &Reported) -> String {
+    let total = detail.summary.total_cost.filter(|_| detail.summary.is_later_turn);
+    lines([
+        ("denied", attention_of(&detail.task).is_none().then(|| reported.denied_tools.join(", "))),
+        ("cost", reported.cost()),
+        ("cost of all turns", total.and_then(|cost| cost.in_words())),
+        ("session", reported.session_id.clone()),
+    ])
 }
 
 /// What its tests prove. The JSON has more of the old tests' output.
@@ -243,6 +272,7 @@ fn facts(
     let is_running = detail.status == Some(Status::Running);
     let outcome =
         || outcome_of(task).filter(|_| detail.status != Some(Status::Completed) || task.is_merge());
+    let is_waiting_work = shows_state(task, work) && !task.has_ended();
     let duration = duration_of(task, summary).filter(|_| is_running || task.has_ended());
     let total = summary.usage.total_seconds.filter(|_| task.lease_attempts > 1);
     // A worktree implies its target.
@@ -255,9 +285,8 @@ fn facts(
         && (task.id == work.task || work.state == WorkState::Dropped);
     lines([
         ("name", summary.name.clone()),
-        ("title", summary.title.clone()),
         ("status", Some(task.status.clone()).filter(|_| !is_told)),
-        ("reason", waits_for.or_else(outcome).filter(|_| !is_told)),
+        ("reason", waits_for.or_else(outcome).filter(|_| !is_told && !is_waiting_work)),
         ("command", Some(command_of(task))),
         (
             "batch",

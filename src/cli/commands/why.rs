@@ -1,5 +1,7 @@
 //! `leasehold why`.
 
+mod answer;
+
 use clap::Arg;
 use leasehold::client::{Found, WhatIf};
 use leasehold::clock::{Clock, SystemClock};
@@ -30,18 +32,22 @@ Examples:
   leasehold why --what-if agent --needs gpu-exclusive --after 10m";
 
 const USAGE: &str = "\
-leasehold why [--json] TASK
-       leasehold why [--json] --what-if KIND [OPTIONS OF submit] [-- PROG ARG...]";
+leasehold why [--all] [--json] TASK
+       leasehold why [--all] [--json] --what-if KIND [OPTIONS OF submit] [-- PROG ARG...]";
 
 /// Explain why a task is not running, or what a new task would wait for
 ///
-/// A line marked `!` blocks the task. For ended work, it shows the state and what to type next. For a batch, it explains the first waiting task.
+/// The first line is the answer. A further line marked `!` blocks the task too. For ended work, it shows what to type next. For a batch, it
+/// explains the first task that needs you, and the first that is waiting.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, override_usage = USAGE, mut_args(of_why))]
 pub(crate) struct Why {
     /// Explain it for a task that `submit` would store with the same options. Nothing is stored
     #[arg(long)]
     what_if: bool,
+    /// Also list the conditions that the task meets
+    #[arg(long)]
+    all: bool,
     /// Print a JSON array of objects with check, blocks and what
     #[arg(long)]
     json: bool,
@@ -56,7 +62,7 @@ pub(crate) struct Why {
 /// Adapts an argument of `submit` for `why`.
 fn of_why(arg: Arg) -> Arg {
     match arg.get_id().as_str() {
-        "what_if" | "json" | "lock_dir" | "state_dir" => arg,
+        "what_if" | "all" | "json" | "lock_dir" | "state_dir" => arg,
         "kind" => arg
             .required(true)
             .value_name("TASK|KIND")
@@ -70,51 +76,53 @@ fn of_why(arg: Arg) -> Arg {
 
 impl Why {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
-        let found =
-            if self.what_if { self.what_if(store).await? } else { self.of_task(store).await? };
-        if self.json {
-            return out::print(&text::json_array(&compat::why_checks(found))?);
+        if self.what_if {
+            let found = self.what_if(store).await?;
+            return if self.json { print_json(found) } else { print(&self.supposition(&found)) };
         }
-        let line = |finding: &Finding| {
-            let mark = if finding.blocks { "!" } else { " " };
-            harmless(&format!("{mark} {}: {}", finding.check, finding.what)) + "\n"
-        };
-        out::print(&found.iter().map(line).collect::<String>())
-    }
-
-    async fn of_task(&self, store: &StoreOption) -> Result<Vec<Finding>, Failure> {
         let queue = abridged(&store.read_with(self.locks.if_usable(&self.state))?);
         match tasks::lookup(&queue, self.task.kind()).await? {
-            Found::Task(run) => self.of_run(&queue, &run).await,
+            Found::Task(run) if self.json => print_json(self.checks_of_task(&queue, &run).await?),
+            Found::Task(run) => print(&self.answer(&queue, &run).await?),
             Found::Batch(mut batch) => {
-                queue.tally_work(&mut batch).await?;
-                self.of_batch(&queue, &batch).await
+                let pieces = queue.tally_work(&mut batch).await?;
+                if self.json {
+                    print_json(self.checks_of_batch(&queue, &batch).await?)
+                } else {
+                    print(&self.answer_for_batch(&queue, &batch, &pieces).await?)
+                }
             }
         }
     }
 
-    async fn of_batch(&self, queue: &Queue, batch: &Batch) -> Result<Vec<Finding>, Failure> {
-        let (mut what, mut found) = (batch::summary(batch), Vec::new());
+    async fn checks_of_batch(&self, queue: &Queue, batch: &Batch) -> Result<Vec<Finding>, Failure> {
+        let mut what = batch::summary(batch);
+        let mut found = Vec::new();
         if let Some(run) = queue.first_waiting(batch).await? {
             let names = queue.names(std::slice::from_ref(&run.id)).await?;
             what +=
                 &format!("; the first waiting task is {}", names.get(&run.id).unwrap_or(&run.id));
-            found = self.of_run(queue, &run).await?;
+            found = self.checks_of_task(queue, &run).await?;
         }
         found.insert(0, Finding { check: "batch", blocks: false, what, short: Short::default() });
         Ok(found)
     }
 
-    async fn of_run(&self, queue: &Queue, run: &Run) -> Result<Vec<Finding>, Failure> {
+    /// The released JSON, which is about this one task.
+    async fn checks_of_task(&self, queue: &Queue, run: &Run) -> Result<Vec<Finding>, Failure> {
         let mut found = queue.why(&run.id).await?;
         if run.has_ended() {
             let work = queue.work_state(run).await?;
             explain_end(&mut found, run, &work, &name_for(queue, &work).await?);
         }
-        // The line of the state says the same to people.
-        if self.json {
-            found.extend(queue.task_result(&run.id).await?.as_ref().map(merges::finding));
-        }
+        found.extend(queue.task_result(&run.id).await?.as_ref().map(merges::finding));
+        found.extend(self.on_this_machine(queue, run).await?);
+        Ok(found)
+    }
+
+    /// The findings that the store does not have.
+    async fn on_this_machine(&self, queue: &Queue, run: &Run) -> Result<Vec<Finding>, Failure> {
+        let mut found = Vec::new();
         if run.state() == Some(Status::Queued) {
             found.extend(self.locks_of(&needs_of(run))?);
             found.extend(self.older_copy(&run.id));
@@ -184,6 +192,14 @@ impl Why {
         }
         Ok(LockLooks::new(self.locks.to_look_at(&self.state)?).of(needs))
     }
+}
+
+fn print_json(found: Vec<Finding>) -> Result<(), Failure> {
+    out::print(&text::json_array(&compat::why_checks(found))?)
+}
+
+fn print(lines: &[String]) -> Result<(), Failure> {
+    out::print(&lines.iter().map(|line| harmless(line) + "\n").collect::<String>())
 }
 
 fn submit(blocks: bool, what: String) -> Finding {

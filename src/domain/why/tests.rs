@@ -111,8 +111,8 @@ fn a_queued_task_is_explained_with_numbers() {
     assert_eq!(
         explained_in(&held, &around),
         [
-            "! pause: paused 1 min ago by operator ada: the whole queue: a fire",
-            "! pause: paused 1 min ago by operator ada: the target \"host\"",
+            "! pause: paused 1 min ago by operator ada: the whole queue: a fire; run `leasehold resume`",
+            "! pause: paused 1 min ago by operator ada: the target \"host\"; run `leasehold resume --target host`",
             "! adapter: no live worker runs the kind \"workflow\": run `leasehold start`",
             "capability: \"gpu\" is advertised by 1 of 1 live workers",
             "capability: \"warmed-cache\" is advertised by 1 of 1 live workers; it is a preference",
@@ -200,7 +200,9 @@ fn the_output_of_a_task_is_not_shown() {
     let said = explained(&failed);
     assert_eq!(
         said,
-        ["ended: it failed with exit code 7; run `leasehold show` for its host and last output"]
+        [
+            "ended: it failed with exit code 7; run `leasehold show TASK` for its host and last output"
+        ]
     );
 }
 
