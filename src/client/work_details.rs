@@ -64,15 +64,22 @@ pub async fn failed_check(queue: &Queue, work: &WorkSummary) -> Result<Option<Fa
         queue.tasks_by_id(vec![work.task.clone()]).await?.pop()
     };
     let Some(task) = task else { return Ok(None) };
-    let Some(unmet @ Unmet::Check { .. }) = task.grounds().unmet else { return Ok(None) };
+    let (ending, has_exited) = match task.grounds().unmet {
+        Some(ref unmet @ Unmet::Check { ref end, .. }) => {
+            (masked(&unmet.brief()), matches!(end, CommandEnd::Failed(_)))
+        }
+        // An agent that asks or is blocked records only that its check has failed.
+        None if task.has_failed_check() => {
+            let settings = queue.settings_of(&task).await?.and_then(|it| it.settings.ok());
+            let Some(check) = settings.and_then(|it| it.contract?.check) else { return Ok(None) };
+            (format!("{} failed", check.name()), true)
+        }
+        _ => return Ok(None),
+    };
     // Only an agent's output is stored apart from that of its check.
-    let output = queue.agent_result(&task.id).await?.check_output;
-    let output = output.filter(|_| matches!(unmet.check_end(), Some(CommandEnd::Failed(_))));
+    let output = queue.agent_result(&task.id).await?.check_output.filter(|_| has_exited);
     let line = output.and_then(|output| cause_of_check(&masked(&uncoloured(&output))));
-    Ok(Some(FailedCheck {
-        ending: masked(&unmet.brief()),
-        line: line.map(|line| cut(line.trim(), MAX_LINE)),
-    }))
+    Ok(Some(FailedCheck { ending, line: line.map(|line| cut(line.trim(), MAX_LINE)) }))
 }
 
 /// As [`WorkSummary::advice`], with `--env` for each erased variable that the shell of the `caller` cannot supply.

@@ -136,7 +136,10 @@ impl Trees {
         // A further attempt of a first turn continues its work. Its merge takes in the rest.
         let is_new_turn = session.is_some() || request.has_base_task;
         if let Some(newest) = newest.filter(|_| is_new_turn && tree.record.merging.is_none()) {
-            tree.plan_catch_up(newest, session.as_ref().map_or(&[], |it| &it.work.earlier))?;
+            // The last turn is an earlier version too, once the user has added commits to it.
+            let works = session.iter().map(|it| &it.work);
+            let earlier = works.flat_map(|work| work.earlier.iter().chain([work])).cloned();
+            tree.plan_catch_up(newest, &Vec::from_iter(earlier))?;
         }
         if catch_up.is_some() && has_run {
             tree.record.news = tree.news_since(&seen)?;

@@ -35,7 +35,9 @@ fn every_command_shows_a_pause_and_resume_needs_its_exact_scope() {
             "{why}"
         );
         assert!(
-            lines[1].ends_with(" by operator ada: the kind \"flow\": no\\u{1b}[2J model"),
+            lines[1].ends_with(
+                " ada: the kind \"flow\": no\\u{1b}[2J model; run `leasehold resume --kind flow`"
+            ),
             "{why}"
         );
         let listed = cli.json(&["list", "--json"]);

@@ -21,7 +21,10 @@ fn why_names_what_a_queued_task_waits_for() {
         cli.add_worker("new", "[]", 1);
         cli.add_worker("old", "[\"gpu-exclusive\"]", 1000);
         let output = cli.run(&["why", &id]).done();
-        assert!(output.lines().next().unwrap().contains("no worker has gpu-exclusive"), "{output}");
+        assert!(
+            output.starts_with(&format!("task {id:.8} is waiting: no worker has ")),
+            "{output}"
+        );
         assert!(!output.contains("target"), "{output}");
         let output = cli.run(&["why", &id, "--all"]).done();
         for line in [

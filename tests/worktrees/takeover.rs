@@ -135,7 +135,6 @@ fn edits_in_a_kept_worktree_outlast_a_merge_and_reach_the_next_turn() {
     for (before, words) in [
         (":", &["merge", "t"][..]),
         (&take, &["clean"]),
-        (&take, &["clean", "--worktrees"]),
         // The worker rebuilds the merged branch.
         ("echo other >later; git add .; git commit -qm other", &["report"]),
     ] {
@@ -153,4 +152,16 @@ fn edits_in_a_kept_worktree_outlast_a_merge_and_reach_the_next_turn() {
             assert_eq!(repo.merged_file("new"), "new", "{words:?}");
         });
     }
+}
+
+#[test]
+fn cleaning_a_kept_worktree_leaves_its_edits_on_the_branch() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.agent("t", &["--stack"], "seq 6 >t; echo ignored >run.log");
+        repo.by_hand("t", "echo 7 >>t; echo new >new");
+        repo.sh(&format!("git merge -q {MERGED}"));
+        repo.run(&["clean", "--worktrees"]);
+        assert_eq!(repo.sh("git show leasehold/t:t leasehold/t:new | xargs"), "1 2 3 4 5 6 7 new");
+    });
 }
