@@ -64,7 +64,7 @@ fn a_batch_with_failures_is_waited_for_shown_reported_and_retried() {
         );
         assert_has(
             &run(&cli, &["why", "sweep"]).done(),
-            &["first waiting task is sweep.1\n", "! worker"],
+            &["; sweep.1 is waiting: no worker is running"],
         );
         let early = run(&cli, &["wait", "sweep", "--timeout", "0s"]);
         assert_eq!(early.code, Some(5));

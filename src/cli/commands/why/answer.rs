@@ -2,6 +2,7 @@
 
 use leasehold::Queue;
 use leasehold::client::{WorkReason, WorkState, WorkSummary};
+use leasehold::domain::ending::start_failure;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding;
@@ -94,7 +95,7 @@ impl Why {
         let (state, reason) = if shows_state(task, work) || work.reason == WorkReason::Doubt {
             (state_in_words(work.state), work.note().map(str::to_owned))
         } else {
-            (end_in_words(task), outcome_of(task))
+            (end_in_words(task), outcome_without_output(task))
         };
         let first = match reason {
             // Not "was cancelled: cancelled before it started".
@@ -199,6 +200,16 @@ fn end_in_words(task: &Run) -> String {
         Some(Status::Completed | Status::Failed) => task.status.clone(),
         Some(Status::TimedOut) => "timed out".into(),
         _ => format!("was {}", task.status),
+    }
+}
+
+/// The output of a failed command is not shown, because it may contain the values of its variables.
+fn outcome_without_output(task: &Run) -> Option<String> {
+    let has_started = task.error_detail.as_deref().and_then(start_failure).is_none();
+    match task.exit_code.filter(|_| has_started && task.state() == Some(Status::Failed)) {
+        Some(code @ 1..) => Some(format!("exit code {code}")),
+        Some(code @ ..0) => Some(format!("signal {}", -code)),
+        Some(0) | None => outcome_of(task),
     }
 }
 
