@@ -113,7 +113,6 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
                 @if let Some(words) = report.omitted_attention() { p.more { a href="/tasks" { (words) } } }
             }
         }
-        (timeline(report, night))
         @for (index, branch) in report.merged_branches.iter().enumerate() {
             section id=[(index == 0).then_some("ready")] {
                 h2 { (branch.heading()) " " span { (branch.results.len()) } }
@@ -128,6 +127,10 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
                 }
             }
         }
+        @for group in report.result_groups() {
+            @let batched = if group.state == WorkState::Done { batched(|counts| counts.done) } else { 0 };
+            (results(group.title, &group.tasks, group.omitted, batched, "/tasks?status=completed"))
+        }
         @if !batches.is_empty() {
             section {
                 h2 { "Batches " span { (batches.len()) } }
@@ -137,10 +140,6 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
                     }
                 }
             }
-        }
-        @for group in report.result_groups() {
-            @let batched = if group.state == WorkState::Done { batched(|counts| counts.done) } else { 0 };
-            (results(group.title, &group.tasks, group.omitted, batched, "/tasks?status=completed"))
         }
         (results("Cancelled", &report.cancelled_work(), report.omitted_cancelled(), batched(|counts| counts.cancelled), "/tasks?status=cancelled"))
         @if unfinished > 0 || !report.unfinished_results().is_empty() {
@@ -158,6 +157,7 @@ fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Marku
                 (more(report.omitted_unfinished(), &group_url(TaskGroup::Waiting)))
             }
         }
+        (timeline(report, night))
         @for note in report.footnotes() { p.soft { (with_code(&note)) } }
     }
 }
@@ -212,12 +212,12 @@ fn result(task: &ReportedTask) -> Markup {
     let body = html! {
         @if let Some(title) = &task.title { " " (harmless(title)) }
         @if let Some(verb) = problem.take_if(|_| is_only_asking) { " " span.asks { (verb) } }
-        " " span.soft.num { (facts.join(" · ")) }
+        " " span.facts.soft.num { (facts.join(" · ")) }
         @if let Some(command) = task.unnamed_command() { p.soft { code { (harmless(command)) } } }
         @if let Some(problem) = problem { p { (with_code(&problem)) } }
         @if !output.is_empty() { pre { (output.join("\n")) } }
         @if let Some(line) = task.old_failure() { p.soft { "Old tests: " code { (harmless(line)) } } }
-        @if let Some(answer) = &task.answer { p.answer { (excerpt(answer, task.needs_reply())) } }
+        @if let Some(answer) = &task.answer { p.answer.question[task.needs_reply()] { (excerpt(answer, task.needs_reply())) } }
         @if let Some(followers) = task.followers_in_words() { p.soft { (followers) } }
         @for (command, condition) in task.advice().into_iter().filter(|(_, condition)| condition.is_some() || task.work.state == WorkState::Ready) {
             p.soft { code.copy { (harmless(&command)) } @if let Some(words) = condition { " " (words) } }
