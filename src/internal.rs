@@ -19,7 +19,8 @@ pub use crate::client::resources::size_warnings;
 pub use crate::client::retry::base::take_in_base;
 pub use crate::client::review::{
     MergedCommit, MergedResult, MergedReview, Reviewed, drafts, last_turn, mark_reviewed,
-    merged_branches, merged_review, range_of, reviewed, save_draft,
+    merged_branches, merged_review, range_of, reviewed, save_draft, save_sent_comments,
+    sent_comments, without_evidence,
 };
 pub use crate::client::studio::{
     account_variables, environment_of_run, probe_accounts_of_runs, refresh_keys_of_runs, submit_run,

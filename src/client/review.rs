@@ -1,8 +1,8 @@
 //! Reviewing results: the changes of the last turn, the user's marks and drafts, and a merged branch as a whole.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
-use super::{Changes, MergedBranch, Queue};
+use super::{Changes, MergedBranch, Queue, WorkSummary};
 use crate::domain::checkouts::Home;
 use crate::domain::merge::Work;
 use crate::domain::secret::masked;
@@ -17,6 +17,9 @@ use crate::worktree::{DiffRange, Logged, Repository};
 fn own(queue: &Queue, kind: &str) -> String {
     format!("{kind} {} ", queue.identity().unwrap_or_default())
 }
+
+/// Begins the name of the note with the comments of a reply. All users see those.
+const SENT: &str = "sent ";
 
 /// The reviewed commit of each tree that has one.
 async fn marks(queue: &Queue) -> Result<HashMap<String, String>, Error> {
@@ -183,6 +186,36 @@ pub async fn save_draft(
 ) -> Result<(), Error> {
     let name = own(queue, "draft") + part;
     Ok(queue.write(SetNote { task_id: task_id.into(), name, value: value.map(Into::into) }).await?)
+}
+
+/// Stores the comments on lines that a reply has sent.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be written.
+pub async fn save_sent_comments(
+    queue: &Queue,
+    reply_id: &str,
+    comments: String,
+) -> Result<(), Error> {
+    let turns = queue.conversation(reply_id).await?;
+    let task_id = turns.first().map_or(reply_id, |first| &first.task.id).to_owned();
+    // The number keeps the notes of a conversation in order.
+    let name = format!("{SENT}{:06} {reply_id}", turns.len());
+    Ok(queue.write(SetNote { task_id, name, value: Some(comments) }).await?)
+}
+
+/// Reads the comments of each reply, with the id of its conversation's first task. Those of a conversation are in order.
+///
+/// # Errors
+/// [`Error::Store`] when the store cannot be read.
+pub async fn sent_comments(queue: &Queue) -> Result<Vec<(String, String)>, Error> {
+    let sorted = BTreeMap::from_iter(queue.read(notes(SENT.into())).await?);
+    Ok(sorted.into_iter().map(|((first_id, _), comments)| (first_id, comments)).collect())
+}
+
+/// The message of work that is [marked](WorkSummary::is_marked), for a screen that shows its evidence in another place.
+pub fn without_evidence(work: &WorkSummary) -> &str {
+    &work.brief
 }
 
 /// Reads the merged branches with work that the user has not taken. If the queue's directory is in a repository, only those of

@@ -21,6 +21,7 @@ mod disposable;
 mod git;
 mod include;
 mod inspect;
+mod lines;
 mod links;
 mod merge;
 mod open;

@@ -451,16 +451,14 @@ class Pages(Driver):
             for definitions in page.all("dl")
             for term, value in zip(definitions.all("dt"), definitions.all("dd"), strict=True)
         }
-        title = head.one("h1").children[0]
         status = next(name[3:] for name in head.one(".pill").classes if name.startswith("is-"))
         exit_code = re.search(r"exit code (\d+)", " ".join(line.text for line in head.all(".problem")))
         cost = re.search(r"\$([\d.]+)", terms["Cost"].text) if "Cost" in terms else None
-        branches = [name.text for card in page.all(".branch") for name in card.one("h2").all("code")]
+        branches = [name.text for card in page.all(".branch") for name in card.one("summary").all("code")]
         shown = {
             "branch": next(iter(branches), None),
             "id": page.one("[data-log]").attributes["data-log"].split("/")[-2],
-            # A task without a name has its command as the title.
-            "name": None if title == head.one("code").text[:60] else title,
+            "name": next((name.text for name in head.all(".name")), None),
             "kind": terms["Kind"].text,
             "status": status,
             "cost_usd": cost and float(cost[1]),

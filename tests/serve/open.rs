@@ -243,3 +243,37 @@ fn the_page_warns_before_a_reply_would_use_another_key() {
         assert_eq!(shells.map(warns), [false, true, true]);
     });
 }
+
+#[test]
+fn a_line_of_the_merged_branch_belongs_to_the_work_that_changed_it_last() {
+    in_repo(|repo| {
+        repo.sh("seq 9 >numbers; git add numbers; git commit -qm Numbers");
+        repo.agent("first", &["--stack"], "sed -i 's/2/two/; s/4/four/' numbers");
+        repo.work();
+        // The merged branch takes in this commit, which moves every line.
+        repo.sh("sed -i '$a 10' numbers; sed -i '1i 0' numbers; git commit -qam More");
+        repo.agent("second", &["--stack"], "sed -i 's/four/vier/; /7/d' numbers");
+        repo.work();
+        let browser = Browser::of(open(repo, &[]));
+        let ask =
+            |query: &str| browser.ask("GET", &format!("/merged/author?path=numbers&{query}"), "");
+        for (query, note, has_recipient) in [
+            ("added=3", "first changed these lines.", true),
+            ("added=5", "second changed these lines.", true),
+            ("removed=5", "first changed these lines.", true),
+            ("removed=8", "second changed these lines.", true),
+            ("added=1", "No work in this branch changed these lines.", false),
+            (
+                "added=3&added=5",
+                "Several pieces of work changed these lines: first, second.",
+                false,
+            ),
+        ] {
+            let author = ask(query).with(200);
+            assert_eq!(author["note"], note, "{query}");
+            assert_eq!(author["recipient"].is_string(), has_recipient, "{query}");
+        }
+        let refused = ["added=99", "added=3&blob=outdated", "added=x"];
+        assert_eq!(refused.map(|query| ask(query).status), [409, 409, 400]);
+    });
+}

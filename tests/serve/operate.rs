@@ -220,7 +220,7 @@ fn forms_need_the_scope_and_the_origin_and_readers_see_no_buttons() {
             ("scope", "queue"),
             ("command", "true"),
         ];
-        for path in ["/bulk", "/pause", "/resume", "/new"] {
+        for path in ["/bulk", "/pause", "/resume", "/new", "/sent"] {
             let weak = bearer(&server, if path == "/new" { "read" } else { "submit" });
             let foreign = format!("{cookie}origin: http://127.0.0.1:1\r\n");
             for headers in [&weak, &cookie, &foreign, &format!("{cookie}origin: null\r\n")] {

@@ -96,7 +96,8 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   await file('page.html').getByRole('button', { name: 'Viewed' }).click();
 
   await (isPhone ? page.getByRole('button', { name: 'Reply' }).tap() : press('r Control+Enter'));
-  await page.locator('.turn', { hasText: 'Only admins may refund now' }).getByText('Check passed').waitFor();
+  await page.locator('.turn', { hasText: 'Only admins may refund now' }).waitFor();
+  await page.getByRole('region', { name: 'Evidence' }).getByText('Check passed').waitFor();
   await page.getByRole('link', { name: 'Last turn 2 files' }).waitFor();
   assert.equal((await night.sh('cat ~/reply')).split('\n\n---\n')[0], REPLY);
   assert.equal(await page.locator('.comment-box').count(), 0);
@@ -104,15 +105,19 @@ for (const width of [1280, 390]) test(`comments on two files become one reply at
   await line('banner.js', 3).locator('.string').first().waitFor();
   assert.deepEqual(await page.locator('ins mark').allTextContents(), ['==', 'admin', 'textContent']);
   await night.sh('leasehold wait refunds');
-  await page.getByRole('link', { name: 'review the merged branch' }).waitFor();
+  await page.getByRole('link', { name: 'Review the merged branch' }).waitFor();
+  // The agent has rewritten both lines, so each comment is below the old one here, and below the new one among all turns.
+  assert.equal(await file('auth.py').locator('del[data-n="21"] + .sent .answer').innerText(), FIRST);
+  assert.equal(await file('banner.js').locator('del[data-n="3"] + .sent .answer').textContent(), SECOND);
   await inspect('last-turn');
   await page.getByRole('link', { name: 'All turns 4 files' }).click();
   await page.waitForURL(/all_turns=true/);
   assert.deepEqual((await paths()).filter(([, open]) => open).map(([path]) => path), ['auth.py', 'banner.js']);
+  assert.match(await line('auth.py', 21).locator('+ .sent').innerText(), /!= "guest".*Only admins, please/s);
   await (isPhone ? page.getByRole('button', { name: 'Reviewed' }).tap() : press('v'));
   await page.getByRole('button', { name: 'Reviewed', pressed: true }).waitFor();
 
-  await page.getByRole('link', { name: 'review the merged branch' }).click();
+  await page.getByRole('link', { name: 'Review the merged branch' }).click();
   await page.getByRole('heading', { name: 'Commits 1 of 2 results reviewed' }).waitFor();
   assert.match(await page.locator('h1').innerText(), /^leasehold-merged\/main\s*check passed$/);
   assert.deepEqual((await page.locator('.commits b').allInnerTexts()).sort(), ['Fix the flaky login test', 'Let staff refund an order', 'Limit refunds to admins']);
@@ -154,4 +159,58 @@ test('a comment follows its line, and a turn that nobody has seen is not left ou
   await page.getByRole('button', { name: 'Reply' }).click();
   await page.getByText('changed in another browser').waitFor();
   assert.equal(await page.getByLabel('Reply in the same session').inputValue(), 'And a test');
+});
+
+for (const flag of ['--squash', '--no-squash']) test(`a comment on the merged branch goes to the work that wrote its line, with ${flag}`, async t => {
+  const night = new Night();
+  const browser = await launch();
+  t.after(() => browser.close().then(() => night.stop()));
+  const url = await (await night.run(`leasehold agent claude --name login --merge ${flag} 'Fix the flaky login test'
+    leasehold agent claude --name refunds --merge ${flag} 'Add refunds'
+    leasehold add --name notes --merge 'echo Hello >NOTES'`)).open();
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  page.setDefaultTimeout(90_000);
+  await page.goto(url);
+  await page.getByRole('link', { name: 'Review the merged branch' }).click();
+  const row = (path, selector) => page.locator(`.file[data-path="${path}"] .code > ${selector}`);
+  const comment = async (path, selector, text, note) => {
+    await row(path, selector).click({ position: { x: 30, y: 8 } });
+    await page.keyboard.type(text);
+    const box = row(path, selector).locator('+ .comment-box');
+    await box.getByText(note).waitFor();
+    return box;
+  };
+  const remove = box => box.getByRole('button', { name: 'Delete' }).evaluate(button => { button.click(); button.click(); });
+
+  await comment('login.py', 'ins[data-n="2"]', 'Wait for the session.', 'login changed these lines.');
+  await comment('auth.py', 'del[data-n="17"]', 'Why did this go?', 'refunds changed these lines.');
+  await page.getByText('2 comments for').getByText('Sending starts 2 paid runs.').waitFor();
+  await remove(await comment('NOTES', 'ins[data-n="1"]', 'Hm.', 'notes changed these lines, but has no agent to reply to.'));
+  const old = await comment('auth.py', 'div[data-n="15"]', 'Old code.', 'No work in this branch changed these lines.');
+  await page.getByRole('button', { name: 'Send' }).click();
+  await page.getByText('Choose who gets each comment').waitFor();
+  await old.getByLabel('Recipient').selectOption('login');
+  await page.getByText('3 comments for').getByText('Sending starts 2 paid runs.').waitFor();
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/merged-comments.png` });
+  assert.deepEqual(await violations(page), []);
+  await remove(old);
+  await remove(row('auth.py', 'del[data-n="17"] + .comment-box'));
+  await comment('auth.py', 'ins[data-n="20"]', 'Add a heading.', 'refunds changed these lines.');
+
+  await page.evaluate(() => saveDraft());
+  await page.evaluate(() => localStorage.clear());
+  await page.reload();
+  await page.getByText('2 comments for').waitFor();
+  await page.getByRole('button', { name: 'Send' }).click();
+  await page.locator('#notice', { hasText: 'Sent to' }).waitFor();
+  await night.sh('leasehold wait login refunds 2>&1');
+  assert.deepEqual((await night.sh('grep "^1\\. " ~/replies | sort')).split('\n'),
+    ['1. auth.py, line 20 in leasehold-merged/main:', '1. login.py, line 2 in leasehold-merged/main:']);
+  assert.equal(await night.sh('git show leasehold/login:login.py | tail -n 1; git show leasehold/refunds:auth.py | head -n 1'), 'wait_for_session()\n# Shop');
+
+  // One line was rewritten, and the other has moved down.
+  await page.reload();
+  assert.match(await row('login.py', 'ins[data-n="2"] + .sent').innerText(), /^Sent to login\s+\+wait_for_cookie\(\)\s+Wait for the session\.$/);
+  assert.match(await row('auth.py', 'ins[data-n="21"] + .sent').innerText(), /^Sent to refunds\s+Add a heading\.$/);
+  assert.equal(await page.locator('.comment-box, .reply:visible').count(), 0);
 });

@@ -141,7 +141,8 @@ test('the page of an agent follows its transcript, leads with its answer, and ta
   await page.reload();
   await page.getByLabel('Reply in the same session').fill('And logout');
   writeFileSync(join(server.home, 'go'), '');
-  await page.locator('.result', { hasText: '<img src=x' }).getByText('WebFetch').waitFor();
+  await page.locator('.result', { hasText: '<img src=x' }).waitFor();
+  await page.locator('.head').getByText('WebFetch').waitFor();
   await page.locator('.log', { hasText: '<img src=x' }).waitFor();
   await page.locator('h1').getByRole('img', { name: 'needs you' }).waitFor();
   assert.doesNotMatch(await page.locator('.log').innerText(), /"text"/);

@@ -32,7 +32,7 @@ test('work that needs its changes to a test comes first, with the failure of the
   await evidence.locator('summary').click();
   assert.equal(await evidence.locator('pre').textContent(), 'FAILED <b>limit</b> is too high');
   await inspect('task');
-  await page.getByRole('link', { name: 'review the merged branch' }).click();
+  await page.getByRole('link', { name: 'Review the merged branch' }).click();
   await page.waitForURL(/merged/);
   await inspect('merged');
 });

@@ -51,6 +51,8 @@ def may_refund(user: User, amount: float) -> bool:
   'page.html': '<ul>\n  <li>Orders</li>\n</ul>\n',
 };
 
+const LONG_ANSWER = `## What changed\n\n${'* The orders, the refunds and the invoices now share one `Customer`, with one way to log.\n'.repeat(30)}`;
+
 // By a part of the prompt: what the agent runs, its answer, and its cost.
 const TURNS = {
   'ISO dates': [
@@ -74,6 +76,15 @@ const TURNS = {
     String.raw`printf %s "$prompt" >~/reply; sed -i 's/!= "guest"/== "admin"/' auth.py; sed -i 's/innerHTML/textContent/' banner.js`,
     'Only admins may refund now, and the banner is set as text.\n\nCOMMIT SUBJECT: Limit refunds to admins\nOUTCOME: done', 0.22,
   ],
+  'Address this review comment': [
+    String.raw`printf '%s\n' "$prompt" >>~/replies; case $prompt in *login.py*) sed -i s/cookie/session/ login.py ;; *) sed -i '1i # Shop' auth.py ;; esac`,
+    'Done.', 0.1,
+  ],
+  'Overhaul the shop': [
+    'rm api-lock.json auth.py; for n in $(seq 40); do seq 9 >part_$n.py; done; sed -i s/%Y/%y/ dates.py; echo 900 >limit; sed -i s/500/900/ tests/limit.sh',
+    LONG_ANSWER, 1.2,
+  ],
+  'Once more': ['echo more >>part_1.py', LONG_ANSWER, 0.2],
   'a header': ["sed -i '1i # Shop' auth.py; sed -i s/500/900/ auth.py", 'Added.', 0.05],
   'refunds': [
     'cp -r ~/refunds/. .',

@@ -56,26 +56,28 @@ for (const width of [1280, 390]) test(`a night is reviewed at ${width} pixels`, 
   assert.doesNotMatch(await page.locator('main').innerText(), /\*\*|##|`|\|--|u\{1b\}/);
   await inspect('report');
 
-  await next('dates');
+  await next('Switch the importer to ISO dates');
   await use('r');
   await page.keyboard.type('Yes, for one more release');
   await page.reload();
   await use('r');
   await (isPhone ? page.getByRole('button', { name: 'Reply' }).click() : page.keyboard.press('Control+Enter'));
-  await page.locator('.turn', { hasText: 'both formats' }).getByText('Check passed').waitFor();
+  await page.locator('.turn', { hasText: 'both formats' }).waitFor();
+  await page.getByRole('region', { name: 'Evidence' }).getByText('Check passed').waitFor();
   await control('m').waitFor();
-  assert.deepEqual(await page.locator('.prompt .answer').allInnerTexts(), ['Switch the importer to ISO dates', 'Yes, for one more release']);
-  assert.deepEqual(await page.locator('.files code').allInnerTexts(), ['NEWS', 'dates.py']);
+  assert.deepEqual(await page.locator('.prompt .answer').allTextContents(), ['Switch the importer to ISO dates', 'Yes, for one more release']);
+  assert.deepEqual(await page.locator('.files code').allTextContents(), ['NEWS', 'dates.py']);
   await inspect('conversation');
 
-  await next('export');
-  assert.match(await page.locator('.turn').innerText(), /<img src=x.*Check failed.*FAILED test_export/s);
+  await next('Add --json to the export');
+  assert.match(await page.locator('.outcome').innerText(), /Check failed.*FAILED test_export.*<img src=x/s);
   assert.deepEqual(await page.locator('.markdown :is(a, img)').allInnerTexts(), ['[image] plot']);
   await inspect('failure');
   await decide('d');
   await page.getByText('Discarded', { exact: true }).waitFor();
 
-  await next('login');
+  await next('Fix the flaky login test');
+  await page.getByText('Whole answer').click();
   await page.getByRole('cell', { name: 'waits for the cookie' }).waitFor();
   await inspect('result');
   await decide('m');

@@ -2,7 +2,9 @@
 /* --- Comments on lines, which become one reply ------------------------------------------------------------------- */
 
 const MAX_QUOTED = 40;
-const replyBox = () => document.querySelector('[data-draft]:enabled');
+const mayComment = () => Boolean(mergedForm ?? document.querySelector('[data-draft]:enabled'));
+const newCommentKey = () => `comment${Date.now()}${Math.floor(Math.random() * 1e6)}`;
+const plural = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 // The comments by their key. Each has its `saved` data and its `box`.
 const comments = new Map();
@@ -53,7 +55,7 @@ function replyText(text, written) {
   const parts = written.map(({ saved }, index) => {
     const code = quote(saved);
     const fence = '`'.repeat(Math.max(2, ...(code.match(/`+/g) ?? []).map(run => run.length)) + 1);
-    return `${index + 1}. ${saved.path}, ${linesInWords(saved)}:\n${fence}diff\n${code}\n${fence}\n${saved.text.trim()}`;
+    return `${index + 1}. ${saved.path}, ${linesInWords(saved)}${mergedForm ? ` in ${mergedForm.dataset.branch}` : ''}:\n${fence}diff\n${code}\n${fence}\n${saved.text.trim()}`;
   });
   const request = `Address ${written.length > 1 ? `these ${written.length} review comments` : 'this review comment'} on your diff.`;
   return [text.trim(), `${request} Paths start at the root of the repository.`, ...parts].filter(Boolean).join('\n\n');
@@ -67,6 +69,7 @@ function addComment(key, saved) {
     create('p', { className: 'soft' }), create('pre', {}, quote(saved)), input, create('div', { className: 'buttons' }, remove, finish));
   box.dataset.own = '';
   const comment = { key, saved, box, input, rows: [] };
+  if (mergedForm) box.lastChild.prepend(recipientLine(comment));
   const leave = shouldDelete => {
     const stop = comment.rows.at(-1) ?? box.closest('.file')?.querySelector('summary');
     if (shouldDelete || !isWritten(comment)) deleteComment(comment);
@@ -75,7 +78,7 @@ function addComment(key, saved) {
   };
   input.addEventListener('input', () => {
     saved.text = input.value;
-    setDraft(key, isWritten(comment) ? saved : null);
+    setDraft(comment.key, isWritten(comment) ? saved : null);
     countComments();
   });
   input.addEventListener('keydown', event => {
@@ -95,15 +98,16 @@ function deleteComment({ key, box }) {
 }
 
 function commentOnSelection() {
-  if (!replyBox() || !selected[0]?.isConnected) return;
+  if (!mayComment() || !selected[0]?.isConnected) return;
   [...comments.values()].filter(comment => !isWritten(comment)).forEach(deleteComment);
   const same = [...comments.values()].find(({ rows }) => rows[0] === selected[0] && rows.at(-1) === selected.at(-1));
   const rows = selected.map((row, index) => (
     { n: Number(row.dataset.n), text: row.textContent, isAfterGap: index > 0 && row.previousElementSibling.matches('.gap, .hunk') }));
   const { path, blob } = selected[0].closest('.file').dataset;
-  const { input } = same ?? addComment(`comment${Date.now()}${Math.floor(Math.random() * 1e6)}`, { path, blob, rows, text: '' });
+  const comment = same ?? addComment(newCommentKey(), { path, blob, rows, text: '' });
+  if (mergedForm && !same) findRecipient(comment);
   placeComments();
-  input.focus();
+  comment.input.focus();
 }
 
 // Moves a comment with its lines when their file changes, if the loaded part has them exactly once.
@@ -123,6 +127,7 @@ function placeComments() {
   const diff = document.querySelector('.diff');
   const { activeElement } = document;
   document.querySelectorAll('.commented').forEach(row => row.classList.remove('commented'));
+  placeSent();
   for (const comment of diff ? comments.values() : []) {
     const { saved, box } = comment;
     const file = fileAt(saved.path);
@@ -144,22 +149,21 @@ function placeComments() {
 
 function countComments() {
   const written = writtenComments();
-  const counted = count => `${count} comment${count > 1 ? 's' : ''}`;
   const status = document.querySelector('.reply .pending');
   const unsaved = isUnsaved && 'Your draft is not saved. Keep this tab, and start the server again on the same port';
-  const words = unsaved || (written.length ? `${counted(written.length)} will be sent with your reply` : '');
+  const pending = mergedForm ? repliesInWords() : `${plural(written.length, 'comment')} will be sent with your reply`;
+  const words = unsaved || (written.length ? pending : '');
   if (status && status.textContent !== words) status.textContent = words;
   for (const file of document.querySelectorAll('.diff > .file')) {
     const count = written.filter(({ saved }) => saved.path === file.dataset.path).length;
-    file.querySelector('.about').dataset.comments = count ? counted(count) : '';
+    file.querySelector('.about').dataset.comments = count ? plural(count, 'comment') : '';
   }
 }
 
 // This also runs when another tab edits or sends the draft.
 function restoreDraft(isFresh) {
-  if (!draftTask) return;
   loadDraft(isFresh);
-  for (const { key, box } of writtenComments().filter(({ key, saved }) => draft.get(key)?.text !== saved.text)) {
+  for (const { key, box } of writtenComments().filter(({ key, saved }) => taskOf(key) && draft.get(key)?.text !== saved.text)) {
     comments.delete(key);
     box.remove();
   }
@@ -190,7 +194,7 @@ document.addEventListener('input', ({ target }) => {
 // A mouse selects in the column of line numbers, so that the code can still be copied. A finger taps anywhere on a line.
 let pointer = null;
 document.addEventListener('pointerdown', event => {
-  const row = replyBox() && event.target.closest(ROW);
+  const row = mayComment() && event.target.closest(ROW);
   const isOnNumber = row && event.clientX - row.getBoundingClientRect().left < parseFloat(getComputedStyle(row).paddingLeft);
   pointer = row && event.pointerType === 'touch' ? 'touch' : isOnNumber && event.button === 0 ? 'mouse' : null;
   if (pointer === 'mouse') select(event.shiftKey ? anchor : row, row);

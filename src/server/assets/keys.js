@@ -33,7 +33,7 @@ function diffAction({ key, shiftKey, target }) {
   const direction = { j: 1, J: 1, k: -1, K: -1, ...arrows }[key];
   if (direction) return () => step(shiftKey ? ROW : LINE_STOP, direction, shiftKey);
   if (key === ']' || key === '[') return () => step(FILE_STOP, key === ']' ? 1 : -1);
-  if (replyBox() && (key === 'c' || key === 'Enter' && target.matches(ROW))) return commentHere;
+  if (mayComment() && (key === 'c' || key === 'Enter' && target.matches(ROW))) return commentHere;
   return key === 'x' && target.closest('.file') ? () => toggleViewed(target.closest('.file')) : null;
 }
 

@@ -21,7 +21,7 @@ function say(words, isBad) {
 
 async function send(method, path, body) {
   const answer = await fetch(path, {
-    method, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body || {}),
+    method, headers: { 'content-type': 'application/json' }, body: method === 'GET' ? undefined : JSON.stringify(body || {}),
   }).catch(() => { throw new Error('The server is not responding. Is `leasehold open` or `leasehold serve` still running?'); });
   const told = await answer.json().catch(() => ({}));
   if (!answer.ok) throw new Error(told.detail || `The server responded with ${answer.status}`);
@@ -387,9 +387,8 @@ const forms = {
     // A refresh removes this button once the reply is queued.
     const seen = unmarked();
     const body = { text, env, new_session: 'newSession' in form.dataset };
-    const task = await checkDraft().then(() => send('POST', form.dataset.reply, body))
+    const task = await checkDraft().then(() => sendReply(form.dataset.reply, body, comments))
       .catch(error => { button.disabled = false; throw error; });
-    comments.forEach(deleteComment);
     setDraft('reply');
     form.reset();
     await Promise.all([saveDraft(), markReviewed(seen)]);

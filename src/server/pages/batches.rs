@@ -17,11 +17,12 @@ use maud::{Markup, html};
 
 use results::{Results, View};
 
+use super::costly::BatchPrices;
 use super::post::Fields;
 use super::selecting::{self, Action};
 use super::{
-    Page, Reader, answer, button, button_unless, graph, labelled_mark, length, look_of_state,
-    moment, refusal, see_other, state_of, task_mark, words,
+    Page, Reader, answer, button, graph, labelled_mark, length, look_of_state, moment,
+    priced_button, refusal, see_other, state_of, task_mark, words,
 };
 use crate::server::access::Scope;
 use crate::server::answers::{Task, Time};
@@ -208,7 +209,7 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
         let has_merge = has_branches && reader.may_operate();
         let no_merge = if has_merge { web.batch_merge_refusal(&batch).await } else { None };
         let main = html! {
-            (head(&batch, has_branches, no_merge.as_ref(), reader))
+            (head(&batch, has_branches, no_merge.as_ref(), &BatchPrices::read(&web, &batch).await?, reader))
             (attention(&web, &batch, reader).await?)
             (results.plot(&batch, &view))
             (averages::section(&web, &batch, &view, !results.columns.is_empty()).await?)
@@ -236,7 +237,13 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
     .await
 }
 
-fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &Reader) -> Markup {
+fn head(
+    batch: &Batch,
+    has_branches: bool,
+    no_merge: Option<&Problem>,
+    prices: &BatchPrices,
+    reader: &Reader,
+) -> Markup {
     let counts = &batch.counts;
     let status = words(batch.status_in_words());
     let look = look_of_batch(batch);
@@ -254,9 +261,9 @@ fn head(batch: &Batch, has_branches: bool, no_merge: Option<&Problem>, reader: &
                     input type="hidden" name="ask" value="1";
                     input type="hidden" name="batch" value=(batch.id);
                     input type="hidden" name="all" value="1";
-                    @if batch.is_paused { (button("Resume", &format!("/batches/{}/resume", batch.id), None)) }
+                    @if batch.is_paused { (priced_button("Resume", &format!("/batches/{}/resume", batch.id), None, prices.start, None)) }
                     @else if counts.waiting > 0 { (button("Pause", &format!("/batches/{}/pause", batch.id), None)) }
-                    @if has_branches { (button_unless("Merge", &format!("/batches/{}/merge", batch.id), Some("Merge all its branches?"), no_merge)) }
+                    @if has_branches { (priced_button("Merge", &format!("/batches/{}/merge", batch.id), Some("Merge all its branches?"), prices.merge, no_merge)) }
                     @if has_failures || batch.is_halted { (Action::Retry.button("Retry failures")) }
                     @if batch.has_ended() { (Action::Remove.button("Remove the batch")) }
                     @else { (Action::Cancel.button("Cancel the rest")) }
@@ -287,10 +294,10 @@ async fn attention(web: &Web, batch: &Batch, reader: &Reader) -> Answer<Markup> 
         (web.shown(&web.queue.tasks_by_id(ids.collect()).await?).await?, places.len())
     };
     let runs = web.queue.tasks_by_id(tasks.iter().map(|task| task.id.clone()).collect()).await?;
-    let no_retry = web.retry_refusals(&runs).await;
+    let retries = super::retry::read(web, &runs).await?;
     Ok(html! {
         section.card data-part="attention" aria-label="Needs you" hidden[tasks.is_empty()] {
-            @for task in &tasks { (super::row(task, None, None, no_retry.get(&task.id), reader)) }
+            @for task in &tasks { (super::row(task, None, None, retries.get(&task.id), reader)) }
             @if total > tasks.len() { p.note.soft { "and " (total - tasks.len()) " more" } }
         }
     })
@@ -345,21 +352,21 @@ fn row(
             @if reader.may_operate() { td.tick { @if let Some(task) = task { (selecting::checkbox(task)) } } }
             @if let Some(task) = task {
                 th scope="row" { a href={ "/tasks/" (task.id) } { (name) } }
-                td {
+                td.status {
                     span.state { (task_mark(task)) (state_of(task)) }
                     @if let Some(reason) = task.note.as_ref().filter(|_| task.is_over()) { small { (harmless(&shortened(reason, MAX_VALUE))) } }
                     @if let Some(note) = note_on(place) { small title=[place.compared().is_inferred.then_some(INFERRED)] { (harmless(&note)) } }
                 }
             } @else {
                 th.soft scope="row" { (name) }
-                td.soft { (words(place.status.map_or("unknown", Status::as_str))) ", removed" }
+                td.status.soft { (words(place.status.map_or("unknown", Status::as_str))) ", removed" }
             }
-            @for (_, value) in &place.parameters { td { code { (harmless(&shortened(value, MAX_VALUE))) } } }
+            @for (name, value) in &place.parameters { td data-label=(harmless(name)) { code { (harmless(&shortened(value, MAX_VALUE))) } } }
             @for column in results {
                 @let value = place.compared().results.get(&column.name);
-                td.num.end title=[value.map(|it| harmless(&text_of(it)))] { (harmless(&shortened(&value.map(rounded).unwrap_or_default(), MAX_VALUE))) }
+                td.num.end.measured data-label=(harmless(&column.heading)) title=[value.map(|it| harmless(&text_of(it)))] { (harmless(&shortened(&value.map(rounded).unwrap_or_default(), MAX_VALUE))) }
             }
-            td.num.end { @if let Some(seconds) = seconds { (length(*seconds)) } }
+            td.num.end.duration { @if let Some(seconds) = seconds { (length(*seconds)) } }
         }
     }
 }

@@ -19,12 +19,13 @@ use maud::{Markup, html};
 use tokio::sync::Mutex;
 
 use super::batches::Tab;
-use super::costly::{retry_question, runs_agent};
+use super::costly::Price;
 use super::lists::{Wanted, statuses_of, url};
 use super::post::{Fields, Reply, receive};
 use super::selecting::{Action, PATH};
 use super::{Page, words};
 use crate::server::access::Scope;
+use crate::server::answers::Task;
 use crate::server::problem::{Answer, Problem, without_advice};
 use crate::server::{Web, actor};
 use crate::view::harmless::harmless;
@@ -243,7 +244,7 @@ pub(super) async fn post(web: Data<Web>, request: HttpRequest, body: Payload) ->
             // Only our pages send `ask`. A script that posts a retry expects it to happen.
             Action::Retry if fields.get("ask").is_none() => retry(queue, &chosen).await?,
             _ if fields.get("confirmed").is_none() && !is_cheap(&web, &chosen, action).await? => {
-                return confirm(queue, &chosen, action, &fields).await;
+                return confirm(&web, &chosen, action, &fields).await;
             }
             Action::Retry => retry(queue, &chosen).await?,
             Action::Cancel => cancel(queue, &chosen).await?,
@@ -266,8 +267,10 @@ async fn is_cheap(web: &Web, chosen: &Chosen, action: Action) -> Answer<bool> {
     if action != Action::Retry || chosen.is_all {
         return Ok(false);
     }
-    let tasks = web.shown(&to_retry(&web.queue, chosen, &mut Outcome::default()).await?).await?;
-    Ok(tasks.iter().all(|task| retry_question(task).is_none()))
+    let tasks = to_retry(&web.queue, chosen, &mut Outcome::default()).await?;
+    let retries = super::retry::read(web, &tasks).await?;
+    let question = |task: &Task| retries.get(&task.id)?.question(task);
+    Ok(web.shown(&tasks).await?.iter().all(|task| question(task).is_none()))
 }
 
 /// The tasks that [`retry`] would select. The library has no dry run, and may still refuse some of them.
@@ -302,8 +305,7 @@ async fn to_retry(queue: &Queue, chosen: &Chosen, outcome: &mut Outcome) -> Answ
 /// Describes the cost of retrying these tasks.
 fn retry_note(tasks: &[Run]) -> String {
     let completed = tasks.iter().filter(|task| task.state() == Some(Status::Completed)).count();
-    let agents =
-        tasks.iter().filter(|task| runs_agent(&task.action_kind, &command_of(task))).count();
+    let agents = tasks.iter().filter(|task| Price::of_run(task) == Price::Paid).count();
     let mut note = String::new();
     if completed > 0 {
         note += &format!("This runs the finished work of {} again. ", plural(completed, "task"));
@@ -315,8 +317,10 @@ fn retry_note(tasks: &[Run]) -> String {
 }
 
 /// Asks first. The form has the ids that were counted, so a task that joins the list meanwhile is safe.
-async fn confirm(queue: &Queue, chosen: &Chosen, action: Action, fields: &Fields) -> Answer<Reply> {
+async fn confirm(web: &Web, chosen: &Chosen, action: Action, fields: &Fields) -> Answer<Reply> {
     let mut outcome = Outcome::default();
+    let mut price = Price::Free;
+    let queue = &web.queue;
     let (ids, note) = if action == Action::Remove {
         let removable = queue.removable(&chosen.selection()).await?;
         outcome.leave_out_all(&removable.skipped);
@@ -324,6 +328,7 @@ async fn confirm(queue: &Queue, chosen: &Chosen, action: Action, fields: &Fields
     } else if action == Action::Retry {
         let tasks = to_retry(queue, chosen, &mut outcome).await?;
         let note = retry_note(&tasks);
+        price = Price::of_retries(web, &tasks).await?;
         (tasks.into_iter().map(|task| task.id).collect(), note)
     } else {
         let selection = chosen.selection();
@@ -363,7 +368,7 @@ async fn confirm(queue: &Queue, chosen: &Chosen, action: Action, fields: &Fields
                 @if chosen.whole_batch.is_some() { input type="hidden" name="all" value="1"; }
                 @else { @for id in &ids { input type="hidden" name="id" value=(id); } }
                 input type="hidden" name="confirmed" value="1";
-                button.main name="verb" value=(action.key()) { (question) }
+                button.main name="verb" value=(action.key()) data-pays=[price.label()] title=[price.explanation()] { (question) }
             }
             a.button href=(chosen.back) { "Back to the list" }
         }

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::view::work::in_words;
 use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{Changes, ResultState, TaskDetail};
@@ -30,7 +29,7 @@ pub(super) struct TaskChanges {
     pub tree: Option<Worktree>,
     /// The size of the whole diff.
     stat: Option<Stat>,
-    listing: Option<Arc<Listing>>,
+    pub listing: Option<Arc<Listing>>,
     /// How many files the last turn has changed, if earlier turns have changes too.
     last_turn: Option<usize>,
     /// Whether the listing has only those.
@@ -38,6 +37,12 @@ pub(super) struct TaskChanges {
     /// Whether the reader has marked the work before the last turn as reviewed.
     was_reviewed: bool,
     notes: Vec<String>,
+}
+
+impl TaskChanges {
+    pub(super) fn has_files(&self) -> bool {
+        self.listing.as_ref().is_some_and(|listing| listing.count() > 0)
+    }
 }
 
 /// Asks git, and falls back to the copy in the store.
@@ -117,74 +122,53 @@ pub(super) async fn file(web: Data<Web>, request: HttpRequest, id: Path<String>)
     .await
 }
 
-/// What the tests prove, with the failure of the old ones.
-pub(super) fn evidence(work: &WorkSummary) -> Markup {
-    let findings = work.evidence.as_ref().map(|it| it.findings()).unwrap_or_default();
-    let output = work.evidence.iter().flat_map(|it| &it.old_output);
-    let output = Vec::from_iter(output.map(|line| harmless(&line.replace('\t', "  "))));
-    html! {
-        section.card.evidence data-part="evidence" aria-label="Evidence" hidden[findings.is_empty()] {
-            @if let Some((first, rest)) = findings.split_first() {
-                h2 { (harmless(&capitalized(first))) }
-                @for finding in rest { p.soft { (harmless(&capitalized(finding))) } }
-            }
-            @if !output.is_empty() {
-                details #old-tests {
-                    summary {
-                        "The old tests fail"
-                        @if let Some(line) = work.evidence.as_ref().and_then(|it| it.old_failure.as_ref()) { ": " code { (harmless(line)) } }
-                    }
-                    pre { (output.join("\n")) }
-                }
-            }
-        }
-    }
-}
-
-fn capitalized(words: &str) -> String {
-    let mut letters = words.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
-}
-
-/// The branch, its base, and how to merge it.
+/// One line above the diff: the folded list of files, the folded paths of the branch, and how to take it.
 pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChanges) -> Markup {
     let Some(tree) = &whole.definition.worktree else { return html! {} };
     let has_ended = detail.task.has_ended();
     // No event announces the removal of a tree, so the script polls for it.
     let is_settling = has_ended && tree.state == "active";
+    let result = whole.result.as_ref();
+    let merged = result.filter(|result| result.state == ResultState::Merged);
+    let merge_task = result.and_then(|result| result.merge_task.as_ref());
     let stat = changes.stat.unwrap_or(tree.stat);
     html! {
-        section.card.branch data-part="branch" data-settling[is_settling] {
-            h2 {
-                @match &tree.branch_in_words {
-                    Some(branch) => { "Branch " code { (harmless(branch)) } },
-                    None if tree.is_committed => "No changes",
-                    None if has_ended => "No branch",
-                    None => "No branch yet",
+        section.folds data-part="branch" aria-label="Branch" data-settling[is_settling] {
+            @if let Some(listing) = changes.listing.as_ref().filter(|_| stat.files > 0) {
+                details #files {
+                    summary { (diff::size(stat)) }
+                    @if changes.is_last_turn { p.soft.caption { "Changed in the last turn:" } }
+                    (diff::file_list(listing))
                 }
-                @if stat.files > 0 { (diff::size(stat)) a href="#output" { "Output ↓" } }
             }
-            @if changes.is_last_turn { p.soft.caption { "Changed in the last turn:" } }
-            @if let Some(listing) = &changes.listing { (diff::file_list(listing)) }
-            dl {
-                @if let Some(result) = &whole.result {
-                    dt { "State" }
-                    dd {
-                        (harmless(&in_words(&whole.task.work)))
-                        @if let Some(repository) = tree.repository.as_ref().filter(|_| result.state == ResultState::Merged) { " · " a href=(merged_url(repository, &result.merged_branch)) { "review the merged branch" } }
-                        @if let Some(id) = result.merge_task.as_ref().filter(|id| **id != detail.task.id) { " · " a href={ "/tasks/" (id) } { "details" } }
+            details #branch.branch {
+                summary {
+                    @match &tree.branch_in_words {
+                        Some(branch) => { "Branch " code { (harmless(branch)) } },
+                        None if tree.is_committed => "No changes",
+                        None if has_ended => "No branch",
+                        None => "No branch yet",
                     }
                 }
-                dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }
-                @if let Some(repository) = &tree.repository { dt { "Repository" } dd { code { (harmless(repository)) } } }
-                @if let Some(import) = tree.import_command(detail) { dt { "Import" } dd { code.copy { (import) } " in your repository" } }
-                @if let Some(command) = take_command(&whole.task.work) { dt { "Merge" } dd { (copyable(command)) } }
-                @if let Some(setup) = tree.setup_in_words() { dt { "Setup" } dd { code { (harmless(&setup)) } } }
-                @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }
-                @if let Some(kept) = tree.kept_in_words() {
-                    dt { "Kept" }
-                    dd { (harmless(&kept)) div.soft { "Remove it and the task with " code.copy { "leasehold clean --worktrees " (detail.summary.short_id) } } }
+                dl {
+                    dt { "Base" } dd { (harmless(&tree.base_in_words(detail))) }
+                    @if let Some(repository) = &tree.repository { dt { "Repository" } dd { code { (harmless(repository)) } } }
+                    @if let Some(id) = merge_task.filter(|id| **id != detail.task.id) { dt { "Merge" } dd { a href={ "/tasks/" (id) } { "its task and output" } } }
+                    @if let Some(setup) = tree.setup_in_words() { dt { "Setup" } dd { code { (harmless(&setup)) } } }
+                    @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }
+                    @if let Some(kept) = tree.kept_in_words() {
+                        dt { "Kept" }
+                        dd { (harmless(&kept)) div.soft { "Remove it and the task with " code.copy { "leasehold clean --worktrees " (detail.summary.short_id) } } }
+                    }
                 }
+            }
+            @if stat.files > 0 { a href="#output" { "Output ↓" } }
+            p.next {
+                @if let Some((result, repository)) = merged.zip(tree.repository.as_ref()) {
+                    a href=(merged_url(repository, &result.merged_branch)) { "Review the merged branch" } " "
+                }
+                @if let Some(import) = tree.import_command(detail) { span { "Import it with " code.copy { (import) } " in your repository" } }
+                @if let Some(command) = take_command(&whole.task.work) { span { (copyable(command)) } }
             }
         }
     }

@@ -21,7 +21,7 @@ use serde::Deserialize;
 
 use self::code::Code;
 pub(super) use self::listing::Listing;
-use self::listing::{blocking, changed_lines, id_of, section_of};
+use self::listing::{blocking, changed_lines, id_of, is_folded, section_of};
 use crate::view::harmless::harmless;
 use crate::view::patch;
 use crate::view::results::grouped;
@@ -127,7 +127,7 @@ impl Shown<'_> {
                     }
                 }
                 @for (index, each) in files.iter().enumerate() {
-                    (file::card(each, &file::url(&self.url, each, hides_whitespace), inline.remove(&index), !file::is_folded(each)))
+                    (file::card(each, &file::url(&self.url, each, hides_whitespace), inline.remove(&index), !is_folded(each)))
                 }
                 @if unlisted > 0 {
                     p.cut { "… and " (plural(grouped(unlisted as i64), "more file")) ". Run " code.copy { (harmless(&self.command)) } " for all of them." }
@@ -149,7 +149,7 @@ fn first_lines(
         .files
         .iter()
         .enumerate()
-        .filter(|(_, it)| !file::is_folded(it) && changed_lines(it) <= MAX_INLINE_FILE_LINES);
+        .filter(|(_, it)| !is_folded(it) && changed_lines(it) <= MAX_INLINE_FILE_LINES);
     let fits = |(_, it): &(usize, &DiffFile)| {
         room.checked_sub(changed_lines(it) + CONTEXT_LINES).map(|left| room = left).is_some()
     };

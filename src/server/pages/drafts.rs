@@ -1,15 +1,16 @@
 //! Unsent replies and comments. The store keeps them, because a browser's storage belongs to one port, and `open` changes its own.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::domain::words::short_id;
 use leasehold::internal::{drafts, save_draft};
 use maud::{Markup, html};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::Reader;
+use super::merged::Recipient;
 use super::post::{Reply, receive};
 use crate::server::Web;
 use crate::server::access::Scope;
@@ -17,6 +18,8 @@ use crate::server::problem::{Answer, Problem};
 use crate::view::harmless::harmless;
 
 const MAX_NAME_BYTES: usize = 64;
+/// The part for the reply box. Each other one is a comment.
+const REPLY: &str = "reply";
 
 /// Stores one part of a draft. Only the script reads its value.
 pub(super) async fn save(web: Data<Web>, request: HttpRequest, body: Payload) -> HttpResponse {
@@ -37,12 +40,27 @@ pub(super) async fn save(web: Data<Web>, request: HttpRequest, body: Payload) ->
 
 /// Hands the script the draft of the conversation that begins with this task.
 pub(super) async fn of_conversation(reader: &Reader, task_id: &str) -> Answer<Markup> {
+    let parts = parts(reader, |id, _| id == task_id).await?;
+    Ok(html! {
+        div hidden data-part="draft" data-task=(task_id) data-author=[reader.queue.identity()] data-parts=(parts) {}
+    })
+}
+
+/// Hands the script the unsent comments for the work in a merged branch. Each belongs to the draft of its recipient.
+pub(super) async fn of_recipients(reader: &Reader, recipients: &[Recipient]) -> Answer<Markup> {
+    let is_comment =
+        |id: &str, part: &str| part != REPLY && recipients.iter().any(|it| it.id == id);
+    let parts = parts(reader, is_comment).await?;
+    Ok(html! {
+        div hidden data-part="draft" data-recipients=(json!(recipients)) data-author=[reader.queue.identity()] data-parts=(parts) {}
+    })
+}
+
+/// The task, the name and the value of each wanted part.
+async fn parts(reader: &Reader, is_wanted: impl Fn(&str, &str) -> bool) -> Answer<Value> {
     let all = drafts(&reader.queue).await?.into_iter();
-    let own: BTreeMap<String, String> =
-        all.filter(|((id, _), _)| id == task_id).map(|((_, part), value)| (part, value)).collect();
-    Ok(
-        html! { div hidden data-part="draft" data-task=(task_id) data-author=[reader.queue.identity()] data-parts=(json!(own)) {} },
-    )
+    let wanted = all.filter(|((id, part), _)| is_wanted(id, part));
+    Ok(json!(BTreeSet::from_iter(wanted.map(|((id, part), value)| [id, part, value]))))
 }
 
 /// Links to the conversations in which the reader has an unsent draft.

@@ -16,9 +16,12 @@ use leasehold::types::SubmitterFilter;
 use maud::{Markup, html};
 use serde::Deserialize;
 
-use super::costly::run_question;
+use super::costly::{Backlog, Price, run_question};
 use super::post::Fields;
-use super::{Page, Reader, answer, batches, button, counted, mark, moment, row, selecting, words};
+use super::{
+    Page, Reader, answer, batches, button, counted, mark, moment, priced_button, row, selecting,
+    words,
+};
 use crate::server::Web;
 use crate::server::answers::{Schedule, Task, Time};
 use crate::server::problem::Problem;
@@ -176,17 +179,35 @@ async fn task_list(
     let lines = doings(&web.queue, &slots, &Vec::from_iter(&running)).await?;
     let last = |task: &Task| lines.get(&task.id).or(task.left.as_ref()).cloned();
     let ended = page.tasks.iter().filter(|task| task.is_over()).map(|task| task.id.clone());
-    let no_retry = web.retry_refusals(&web.queue.tasks_by_id(ended.collect()).await?).await;
+    let ended = web.queue.tasks_by_id(ended.collect()).await?;
+    let retries = super::retry::read(web, &ended).await?;
+    // A merge that has simply passed is part of its work, whose row says so.
+    let is_routine_merge = |task: &&Task| {
+        let has_passed = task.state == Some(Status::Completed) && !task.needs_attention;
+        search.is_none()
+            && has_passed
+            && ended.iter().any(|run| run.id == task.id && run.is_merge())
+    };
+    let (merges, others): (Vec<&Task>, Vec<&Task>) = page.tasks.iter().partition(is_routine_merge);
     let is_queue = matches!(
         filter,
         TaskFilter::Status(Status::Queued) | TaskFilter::Group(TaskGroup::Waiting)
     );
+    let pick = |task: &Task| {
+        html! {
+            div.pick {
+                @if reader.may_operate() { (selecting::checkbox(task)) }
+                (row(task, last(task).as_deref(), None, retries.get(&task.id), reader))
+            }
+        }
+    };
     let rows = html! {
         div.card {
-            @for task in &page.tasks {
-                div.pick {
-                    @if reader.may_operate() { (selecting::checkbox(task)) }
-                    (row(task, last(task).as_deref(), None, no_retry.get(&task.id), reader))
+            @for task in others { (pick(task)) }
+            @if !merges.is_empty() {
+                details #merges.routine {
+                    summary { (counted(merges.len(), "completed merge")) }
+                    @for task in merges { (pick(task)) }
                 }
             }
         }
@@ -321,6 +342,7 @@ const BOUND: &str = r"none|\d{1,9}(\.\d+)?";
 pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |reader| {
         let limits = web.limits().await?;
+        let backlog = Backlog::read(&web, limits.iter().any(|limit| limit.is_closed)).await?;
         let main = html! {
             div {
                 h1 { "Limits" }
@@ -357,7 +379,7 @@ pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse
                             div.buttons {
                                 @let path = format!("/limits/{}", limit.name);
                                 @if limit.is_held() {}
-                                @else if limit.is_closed { (button("Open", &format!("{path}/open"), None)) }
+                                @else if limit.is_closed { (priced_button("Open", &format!("{path}/open"), None, backlog.price_of_opening(&limit.name), None)) }
                                 @else { (button("Close", &format!("{path}/close"), Some("Really close?"))) }
                             }
                         }
@@ -395,7 +417,7 @@ pub(super) async fn schedules(web: Data<Web>, request: HttpRequest) -> HttpRespo
                 @for stored in schedules {
                     @let next = time_of_schedule(&stored, stored.next_at);
                     @let command = command_of_schedule(&stored);
-                    @let question = run_question(&stored);
+                    @let price = Price::of_schedule(&stored);
                     @let schedule = Schedule::from(stored);
                     @let path = format!("/schedules/{}", schedule.name);
                     div.line {
@@ -418,8 +440,8 @@ pub(super) async fn schedules(web: Data<Web>, request: HttpRequest) -> HttpRespo
                         span {}
                         @if reader.may_operate() {
                             div.buttons {
-                                (button("Run now", &format!("{path}/run"), question))
-                                @if schedule.is_paused { (button("Resume", &format!("{path}/resume"), None)) }
+                                (priced_button("Run now", &format!("{path}/run"), run_question(price), price, None))
+                                @if schedule.is_paused { (priced_button("Resume", &format!("{path}/resume"), None, price, None)) }
                                 @else { (button("Pause", &format!("{path}/pause"), None)) }
                             }
                         }

@@ -1,5 +1,7 @@
 //! The page of a merged branch: its commits, its check, its whole diff, and the command that takes it.
 
+mod recipients;
+
 use std::sync::Arc;
 
 use actix_web::web::{Data, Query};
@@ -9,10 +11,14 @@ use leasehold::internal::{MergedCommit, MergedReview, Reviewed, merged_branches,
 use maud::{Markup, html};
 use serde::Deserialize;
 
+pub(super) use self::recipients::Recipient;
+use super::costly::Price;
 use super::diff::{self, Listing, Shown, View};
+use super::post::Fields;
 use super::round::{MERGED_PATH, merged_url};
-use super::{Page, Reader, answer, copyable, drafts, mark, report, review, with_code};
+use super::{Page, Reader, answer, copyable, drafts, mark, report, review, sent, with_code};
 use crate::server::Web;
+use crate::server::access::Scope;
 use crate::server::api::diffs::with_git;
 use crate::server::problem::{Answer, Problem};
 use crate::view::harmless::harmless;
@@ -20,6 +26,7 @@ use crate::view::merged_branch::{evidence_in_words, is_marked, progress, reviewe
 use crate::view::worktrees::Stat;
 
 pub(super) const FILE_PATH: &str = "/merged/file";
+pub(super) const AUTHOR_PATH: &str = "/merged/author";
 
 /// Without either field, the page shows the first merged branch.
 #[derive(Debug, Default, Deserialize)]
@@ -67,6 +74,31 @@ pub(super) async fn file(
     .await
 }
 
+/// Tells the script which work has written some lines of a file.
+pub(super) async fn author(
+    web: Data<Web>,
+    request: HttpRequest,
+    which: Query<Which>,
+) -> HttpResponse {
+    let author = async {
+        let reader = Reader::of(&web, &request, Scope::Operate)?;
+        let query = Fields::parse(request.query_string())?;
+        let lines = |name| query.all(name).map(str::parse).collect::<Result<Vec<usize>, _>>();
+        let added = lines("added").map_err(Problem::invalid)?;
+        let removed = lines("removed").map_err(Problem::invalid)?;
+        let Some((review, listing)) = read(&reader, &which).await?.1 else {
+            return Err(Problem::new(409, "no_diff", "this merged branch has nothing to take"));
+        };
+        let commits =
+            listing.commits_of_lines(query.text("path"), query.text("blob"), added, removed);
+        recipients::author(&web, &review, &commits.await?).await
+    };
+    match author.await {
+        Ok(author) => HttpResponse::Ok().json(author),
+        Err(problem) => problem.response(),
+    }
+}
+
 pub(super) async fn page(
     web: Data<Web>,
     request: HttpRequest,
@@ -83,7 +115,12 @@ pub(super) async fn page(
             download: None,
             command: "leasehold diff --merged".into(),
         };
-        let main = html! {
+        let recipients = match &found {
+            Some((review, _)) => recipients::of(&web, review).await?,
+            None => Vec::new(),
+        };
+        let conversations = Vec::from_iter(recipients.iter().map(|it| (&*it.id, Some(&*it.name))));
+        let overview = html! {
             div.review data-part="merged" {
                 @match &found {
                     Some((review, listing)) => (summary(review, listing, reader, &drafts::reminder(reader).await?)),
@@ -96,11 +133,33 @@ pub(super) async fn page(
                     p.soft { "Also ready: " a href=(merged_url(&other.repository, &other.branch)) { (harmless(&other.branch)) " in " (harmless(&other.repository)) } }
                 }
             }
-            (shown.render(&View::of(&request)).await)
+        };
+        let main = html! {
+            div.review {
+                (overview)
+                (shown.render(&View::of(&request)).await)
+                (sent::of_conversations(&web, &conversations, shown.listing).await?)
+                @if let Some(branch) = branch.filter(|_| reader.may_operate() && !recipients.is_empty()) {
+                    (drafts::of_recipients(reader, &recipients).await?)
+                    (bar(branch))
+                }
+            }
         };
         Ok(Page { title: branch.map_or("Merged branch", |it| &it.branch).into(), main })
     })
     .await
+}
+
+/// The bar that sends the comments. It appears with the first one.
+fn bar(branch: &MergedBranch) -> Markup {
+    let price = Price::OF_REPLY;
+    html! {
+        form.card.reply aria-label="Comments" data-send data-repository=(branch.repository) data-branch=(branch.branch) {
+            p.pending role="status" {}
+            button.main data-pays=[price.label()] title=[price.explanation()] { "Send" }
+            p.problem role="alert" {}
+        }
+    }
 }
 
 fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: &Markup) -> Markup {
@@ -122,16 +181,11 @@ fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: 
             dt { (if branch.can_be_taken { "Take it" } else { "Before you take it" }) } dd { (copyable(&branch.command())) }
             dt { "Describe it" } dd { (copyable("leasehold diff --merged --description")) span.soft { " for a pull request" } }
         }
-        div.outcome {
-            section.card.result.commits aria-label="Commits" {
-                h2 { "Commits " span { (progress(review)) } }
-                ol { @for each in &review.commits { (commit(each, reader)) } }
-            }
-            section.card.branch aria-label="Branch" {
-                h2 { "Changes " (diff::size(stat)) }
-                (diff::file_list(listing))
-            }
+        section.card.commits aria-label="Commits" {
+            h2 { "Commits " span { (progress(review)) } }
+            ol { @for each in &review.commits { (commit(each, reader)) } }
         }
+        div.folds { details #files { summary { (diff::size(stat)) } (diff::file_list(listing)) } }
     }
 }
 
@@ -146,8 +200,9 @@ fn commit(MergedCommit { id, subject, result, .. }: &MergedCommit, reader: &Read
                 small.soft {
                     code { (format!("{id:.7}")) }
                     @if let Some(result) = result {
-                        " · " (harmless(&result.name)) " · "
-                        span.plus[result.reviewed == Reviewed::Yes] { (reviewed_in_words(result.reviewed)) }
+                        " · " (harmless(&result.name))
+                        // The button shows whether it is reviewed.
+                        @if result.reviewed == Reviewed::Outdated || !reader.may_operate() { " · " (reviewed_in_words(result.reviewed)) }
                         @if let Some(words) = evidence_in_words(result) { " · " span.asks[is_marked(result)] { (harmless(&words)) } }
                     }
                 }

@@ -7,6 +7,7 @@ mod conversation;
 mod costly;
 mod diff;
 mod drafts;
+mod evidence;
 mod gpus;
 mod graph;
 mod life;
@@ -20,9 +21,11 @@ mod pauses;
 mod plot;
 mod post;
 mod report;
+mod retry;
 mod review;
 mod round;
 mod selecting;
+mod sent;
 mod sign_in;
 mod task;
 mod timeline;
@@ -39,6 +42,8 @@ use leasehold::types::SubmitterFilter;
 use maud::{DOCTYPE, Markup, html};
 use serde_json::json;
 
+use self::costly::Price;
+use self::retry::Retry;
 use super::access::{Caller, Scope};
 use super::answers::{Task, Time};
 use super::problem::Problem;
@@ -53,6 +58,8 @@ const SCRIPT: &str = concat!(
     include_str!("../assets/script.js"),
     include_str!("../assets/diff.js"),
     include_str!("../assets/draft.js"),
+    include_str!("../assets/sent.js"),
+    include_str!("../assets/recipients.js"),
     include_str!("../assets/comments.js"),
     include_str!("../assets/keys.js"),
 );
@@ -130,6 +137,8 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route("/tasks/{task}/file", web::get().to(changes::file))
         .route(round::MERGED_PATH, web::get().to(merged::page))
         .route(merged::FILE_PATH, web::get().to(merged::file))
+        .route(merged::AUTHOR_PATH, web::get().to(merged::author))
+        .route("/sent", web::post().to(sent::save))
         .route("/draft", web::post().to(drafts::save))
         .route("/reviewed", web::post().to(review::mark))
         .route(
@@ -427,12 +436,12 @@ fn seconds_of(time: Option<Time>) -> Option<f64> {
     time.map(Time::seconds)
 }
 
-/// One task of a list, with its last line, the branch that it has left, and the reason why it cannot be retried.
+/// One task of a list, with its last line, the branch that it has left, and its `retry` if it has ended.
 fn row(
     task: &Task,
     last: Option<&str>,
     change: Option<String>,
-    no_retry: Option<&Problem>,
+    retry: Option<&Retry>,
     reader: &Reader,
 ) -> Markup {
     let is_over = task.is_over();
@@ -465,21 +474,34 @@ fn row(
             }
             span.num { @if let Some(seconds) = task.usage.total_seconds { (length(seconds)) } }
             @if !reader.may_operate() { span {} }
-            @else if is_over { (button_unless("Retry", &format!("/tasks/{}/retry", task.id), costly::retry_question(task), no_retry)) }
+            @else if let Some(retry) = retry { (retry.button(task)) }
             @else { (button("Cancel", &format!("/tasks/{}/cancel", task.id), Some("Really cancel?"))) }
         }
     }
 }
 
-/// A button that calls the API. With `ask`, the first click only changes its text to this question.
+/// A button that calls the API, and cannot pay an agent. With `ask`, the first click only changes its text to this question.
 fn button(name: &str, path: &str, ask: Option<&str>) -> Markup {
-    html! { button type="button" data-post={ (ROOT) (path) } data-ask=[ask] { (name) } }
+    priced_button(name, path, ask, Price::Free, None)
 }
 
-/// As [`button`], but disabled if the server would refuse it.
-fn button_unless(name: &str, path: &str, ask: Option<&str>, refusal: Option<&Problem>) -> Markup {
-    let reason = refusal.map(tooltip);
-    html! { button type="button" data-post={ (ROOT) (path) } data-ask=[ask] disabled[reason.is_some()] title=[reason] { (name) } }
+/// As [`button`], but it shows its price, or is disabled if the server would refuse it.
+fn priced_button(
+    name: &str,
+    path: &str,
+    ask: Option<&str>,
+    price: Price,
+    refusal: Option<&Problem>,
+) -> Markup {
+    html! {
+        button type="button" data-post={ (ROOT) (path) } data-ask=[ask] disabled[refusal.is_some()]
+            data-pays=[price.label()] title=[title(price, refusal)] { (name) }
+    }
+}
+
+/// The tooltip of a button.
+fn title(price: Price, refusal: Option<&Problem>) -> Option<String> {
+    refusal.map(tooltip).or_else(|| price.explanation().map(Into::into))
 }
 
 fn tooltip(problem: &Problem) -> String {

@@ -7,6 +7,7 @@ use leasehold::domain::agent_options::Access;
 use maud::{Markup, html};
 use serde_json::{Map, Value, json};
 
+use super::costly::Price;
 use super::post::{Fields, Reply, receive, status_of};
 use super::{Page, answer, with_code};
 use crate::server::Web;
@@ -175,6 +176,7 @@ async fn form(
     let is_allowed = if is_agent { !agents(web).is_empty() } else { !web.allow.is_empty() };
     let is_allowed = is_allowed && (!is_own || known.iter().any(|it| it.has_check.is_ok()));
     let may_edit = is_agent && web.agents.access >= Some(Access::Edit);
+    let price = if is_agent { Price::Paid } else { Price::of_programs(web.allow.names()) };
     let main = html! {
         h1 { "New task" }
         nav.tabs aria-label="Kind" {
@@ -213,7 +215,7 @@ async fn form(
                     @else if web.variables.is_empty() { "To set variables here, the operator must list them in " code { "worker.client_env" } "." }
                     @else { "Allowed variables: " (harmless(&web.variables.join(", "))) "." }
                 }
-                div.wide { button.main { "Queue the task" } }
+                div.wide { button.main data-pays=[price.label()] title=[price.explanation()] { "Queue the task" } }
             }
         }
     };

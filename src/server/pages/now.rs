@@ -17,9 +17,10 @@ use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use maud::{Markup, html};
 
+use super::costly::Backlog;
 use super::{
-    Page, Reader, answer, batches, button, counted, group_url, in_batches, length, pauses, plot,
-    report, row,
+    Page, Reader, answer, batches, counted, group_url, in_batches, length, pauses, plot,
+    priced_button, report, row,
 };
 use crate::server::Web;
 use crate::server::answers::{Limit, Task};
@@ -65,6 +66,8 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
     board.ended.rows.truncate(MAX_ENDED);
     let limits = web.limits().await?;
     let paused = web.queue.pauses().await?;
+    let is_holding = !paused.is_empty() || limits.iter().any(|limit| limit.is_closed);
+    let backlog = Backlog::read(web, is_holding).await?;
     let missed = web.queue.missed_runs(now() - TaskGroup::WINDOW).await?;
     let over = board.needs_you.rows.iter().chain(&board.ended.rows);
     let over = Vec::from_iter(over.map(|row| row.task.clone()));
@@ -75,14 +78,14 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
         let answer = answer.map(|answer| masked(&report::excerpt(&answer, false)));
         lines.insert(&task.id, answer.or_else(|| last_line(&slots, task)));
     }
-    let no_retry = web.retry_refusals(&over).await;
+    let retries = super::retry::read(web, &over).await?;
     let shown = |it: &BoardRow| {
         let tree = worktrees.get(&it.task.id);
         let mut task = Task::of(&it.task, it.summary.clone(), it.work.clone(), None);
         task.purpose = purpose_of(&it.turn, &it.summary);
         let last = it.doing.as_deref().or_else(|| lines.get(&it.task.id)?.as_deref());
         let change = tree.and_then(|tree| left_by(&it.task, tree));
-        row(&task.with_worktree(&it.task, tree), last, change, no_retry.get(&it.task.id), reader)
+        row(&task.with_worktree(&it.task, tree), last, change, retries.get(&it.task.id), reader)
     };
     let card = |list: &BoardList, url: &str| {
         html! {
@@ -107,7 +110,7 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
             }
             (pauses::form(&paused, reader))
         }
-        (pauses::list(&paused, reader))
+        (pauses::list(&paused, &backlog, reader))
         @if is_new {
             section.card.first data-part="first" {
                 p { "Queue a command in a terminal. It runs in that directory, even after you close the terminal." }
@@ -143,7 +146,7 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
             @if !groups.is_empty() {
                 section data-part="waiting" {
                     h2 { "Waiting " span { (counted(queued.total, "task")) ", grouped by reason" (in_batches(counts.waiting.saturating_sub(queued.total))) } }
-                    div.card { @for group in &groups { (waiting(group, reader)) } }
+                    div.card { @for group in &groups { (waiting(group, &backlog, reader)) } }
                     (more(&group_url(TaskGroup::Waiting), omitted(queued.total, groups.iter().map(|group| group.count).sum())))
                 }
             }
@@ -334,7 +337,7 @@ fn named(tasks: &[(String, String)]) -> Markup {
     }
 }
 
-fn waiting(group: &Reason, reader: &Reader) -> Markup {
+fn waiting(group: &Reason, backlog: &Backlog, reader: &Reader) -> Markup {
     html! {
         div.why {
             span.n.num { (number(group.count)) }
@@ -354,7 +357,7 @@ fn waiting(group: &Reason, reader: &Reader) -> Markup {
                 }
             }
             @match &group.limit {
-                Some(limit) if reader.may_operate() => (button("Open now", &format!("/limits/{limit}/open"), None)),
+                Some(limit) if reader.may_operate() => (priced_button("Open now", &format!("/limits/{limit}/open"), None, backlog.price_of_opening(limit), None)),
                 _ => span {},
             }
         }

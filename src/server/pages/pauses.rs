@@ -5,6 +5,7 @@ use actix_web::{HttpRequest, HttpResponse};
 use leasehold::domain::pause::{Pause, Scope as Paused};
 use maud::{Markup, html};
 
+use super::costly::Backlog;
 use super::post::{Reply, receive};
 use super::{Reader, moment};
 use crate::server::access::Scope;
@@ -47,7 +48,7 @@ pub(super) fn form(pauses: &[Pause], reader: &Reader) -> Markup {
     }
 }
 
-pub(super) fn list(pauses: &[Pause], reader: &Reader) -> Markup {
+pub(super) fn list(pauses: &[Pause], backlog: &Backlog, reader: &Reader) -> Markup {
     html! {
         section.card.paused data-part="pauses" hidden[pauses.is_empty()] {
             @for pause in pauses {
@@ -69,7 +70,8 @@ pub(super) fn list(pauses: &[Pause], reader: &Reader) -> Markup {
                     @if reader.may_operate() {
                         input type="hidden" name="scope" value=(pause.scope.word());
                         input type="hidden" name="value" value=(pause.scope.value());
-                        button.main aria-label={ "Resume " (scope) } { "Resume" }
+                        @let price = backlog.price_of_resuming(&pause.scope);
+                        button.main aria-label={ "Resume " (scope) } data-pays=[price.label()] title=[price.explanation()] { "Resume" }
                     }
                 }
             }

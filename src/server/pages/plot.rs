@@ -11,9 +11,13 @@ use crate::view::results::significant;
 
 const WIDTH: f64 = 520.0;
 const HEIGHT: f64 = 74.0;
-/// More labels would overlap on a phone.
 const MAX_TICKS: usize = 6;
 const MAX_LABEL: usize = 12;
+/// The length of the horizontal axis on a small phone, and the most that a character of a label takes, in pixels.
+const NARROW_AXIS: f64 = 200.0;
+const CHARACTER: f64 = 8.0;
+/// The style sheet has a class for each row of labels.
+const MAX_ROWS: usize = 4;
 /// Positive values that differ by this factor get a logarithmic axis.
 const LOGARITHMIC: f64 = 100.0;
 
@@ -85,6 +89,18 @@ impl Axis {
         }
     }
 
+    /// In how many rows the labels must take turns, so that they do not collide on a phone.
+    fn rows(&self) -> usize {
+        let width = |label: &str| (label.chars().count() + 1) as f64 * CHARACTER;
+        let fit = |rows: &usize| {
+            let mut neighbours = self.ticks.iter().zip(self.ticks.iter().skip(*rows));
+            neighbours.all(|((left, one), (right, other))| {
+                (right - left) * NARROW_AXIS >= f64::midpoint(width(one), width(other))
+            })
+        };
+        (1..MAX_ROWS).find(fit).unwrap_or(MAX_ROWS)
+    }
+
     fn of_texts(values: &[&str]) -> Axis {
         if let Some(numbers) = values.iter().map(|it| number_in(it)).collect::<Option<Vec<_>>>() {
             return Axis::of_numbers(&numbers, true);
@@ -107,13 +123,16 @@ pub(super) fn scatter(points: &[Point<'_>], about: &str) -> Markup {
         |at: f64| format!("{:.2}%", 4.0 + at * 92.0),
         |at: f64| format!("{:.2}%", 95.0 - at * 90.0),
     );
+    let rows = x.rows();
     html! {
-        svg role="group" aria-label=(harmless(about)) {
+        svg class={ "rows-" (rows) } role="group" aria-label=(harmless(about)) {
             @for (at, label) in &y.ticks {
                 line x1="0" x2="100%" y1=(up(*at)) y2=(up(*at)) {}
                 text x="-8" y=(up(*at)) dy="4" text-anchor="end" { (label) }
             }
-            @for (at, label) in &x.ticks { text x=(across(*at)) y="100%" dy="16" text-anchor="middle" { (harmless(label)) } }
+            @for (index, (at, label)) in x.ticks.iter().enumerate() {
+                text class={ "row-" (index % rows + 1) } x=(across(*at)) y="100%" dy="16" text-anchor="middle" { (harmless(label)) }
+            }
             @for ((point, x), y) in points.iter().zip(x.places).zip(y.places) {
                 a href=(point.link) tabindex="-1" { circle.hollow[point.is_hollow] cx=(across(x)) cy=(up(y)) r="5" { title { (harmless(&point.about)) } } }
             }

@@ -8,9 +8,10 @@ use leasehold::internal::has_lost_session;
 use leasehold::internal::{Reviewed, mark_reviewed, reviewed};
 use maud::{Markup, html};
 
+use super::costly::Price;
 use super::post::{Reply, receive};
 use super::round::{PATH, Round, results};
-use super::{Reader, answer, drafts, refusal, report, see_other, tooltip};
+use super::{Reader, answer, drafts, refusal, report, see_other, title, tooltip};
 use crate::server::access::Scope;
 use crate::server::answers::WholeTask;
 use crate::server::api::Period;
@@ -65,6 +66,7 @@ struct Choice {
     verb: &'static str,
     /// The question that the first click asks.
     ask: Option<&'static str>,
+    price: Price,
     refusal: Option<Problem>,
 }
 
@@ -75,17 +77,17 @@ async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
         let is_revert = whole.result.iter().any(|result| result.is_being_discarded());
         let name = if is_revert { "Cancel the discard" } else { "Cancel the merge" };
         let ask = Some("Really cancel?");
-        return vec![Choice { name, verb: "cancel", ask, refusal: None }];
+        return vec![Choice { name, verb: "cancel", ask, price: Price::Free, refusal: None }];
     } else if !last.has_ended {
         return Vec::new();
     }
     let (mut choices, id, has_problem) = (Vec::new(), &last.task.id, last.task.problem().is_some());
     if let Some(Open | Conflicting | Discarded | Unknown) = state {
-        // An agent is paid to resolve a conflict.
         let ask = (has_problem || state != Some(Open) && state != Some(Unknown))
             .then_some("Merge anyway?");
         let refusal = web.decision_refusal(Decision::Merge, id).await;
-        choices.push(Choice { name: "Merge", verb: "merge", ask, refusal });
+        let price = Price::of_merge(&whole.task.kind);
+        choices.push(Choice { name: "Merge", verb: "merge", ask, price, refusal });
     }
     let ask = match state {
         Some(Merged) => "Really revert and discard?",
@@ -94,7 +96,13 @@ async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
         _ => return choices,
     };
     let refusal = web.decision_refusal(Decision::Discard, id).await;
-    choices.push(Choice { name: "Discard", verb: "discard", ask: Some(ask), refusal });
+    choices.push(Choice {
+        name: "Discard",
+        verb: "discard",
+        ask: Some(ask),
+        price: Price::Free,
+        refusal,
+    });
     choices
 }
 
@@ -147,9 +155,9 @@ pub(super) async fn bar(
             div.buttons data-part="decide" {
                 @if is_stuck { span.soft { "No worker is running: run " code { "leasehold start" } } }
                 @if last.is_discarded && !is_merging { span.soft { "Discarded" } }
-                @for Choice { name, verb, ask, refusal } in &choices {
+                @for Choice { name, verb, ask, price, refusal } in &choices {
                     button type="button" data-post={ (path) "/" (verb) } data-ask=[ask] disabled[refusal.is_some()]
-                        title=[refusal.as_ref().map(tooltip)]
+                        data-pays=[price.label()] title=[title(*price, refusal.as_ref())]
                         aria-keyshortcuts=[(*verb != "cancel").then(|| &verb[..1])] { (name) }
                 }
                 (toggle)
@@ -171,7 +179,7 @@ fn reply(web: &Web, path: &str, is_new_session: bool, refusal: Option<&Problem>)
                     title=[refusal.map(tooltip)]
                     aria-label=(label) placeholder=(if is_refused { "Reply is unavailable" } else { label }) {}
             }
-            button.main disabled[is_refused] { "Reply" }
+            button.main disabled[is_refused] data-pays=[Price::OF_REPLY.label()] title=[title(Price::OF_REPLY, refusal)] { "Reply" }
             @if !web.variables.is_empty() {
                 details #variables {
                     summary { "Variables" }

@@ -9,19 +9,20 @@ use leasehold::domain::reason::ReasonCode;
 use leasehold::domain::results::text_of;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, STATUS};
-use leasehold::internal::Sort;
+use leasehold::internal::{Sort, without_evidence};
 use leasehold::store::{HistoryEntry, Run};
 use maud::{Markup, html};
 use serde::Deserialize;
 
-use super::conversation::conversation;
-use super::costly::retry_question;
+use super::conversation::Conversation;
+use super::costly::Price;
 use super::diff::View;
+use super::retry::{self, Retry};
 use super::review;
 use super::round::Round;
 use super::{
-    DAY, Page, Reader, answer, button, button_unless, changes, graph, length, life, mark_of,
-    refusal, shown_status, task_mark, with_code, words,
+    DAY, Page, Reader, answer, button, changes, evidence, graph, length, life, mark_of,
+    priced_button, refusal, sent, shown_status, task_mark, with_code, words,
 };
 use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
@@ -90,26 +91,24 @@ async fn main(
     let waits = !task.is_over() && !task.is_running();
     let turns = web.queue.conversation(&run.id).await?;
     let has_prompt = turns.iter().any(|turn| turn.prompt.is_some());
-    let no_retry = web.retry_refusals(std::slice::from_ref(run)).await.remove(&run.id);
+    let retry = retry::read(web, std::slice::from_ref(run)).await?.remove(&run.id);
     Ok(html! {
-        div.head data-part="head" {
+        div.head.of-task data-part="head" {
             div {
-                h1 { (harmless(title)) span.pill.{ "is-" (shown_status(task)) }.asks[asks(task)] { (task_mark(task)) (state(task, run)) } }
-                @if let Some(title) = &task.title {
-                    p { (harmless(title)) @if let Some(cost) = task.total_cost.and_then(|cost| cost.in_words()) { span.soft { " · " (cost) } } }
+                h1 {
+                    span.name[task.title.is_none() && task.name.is_some()] { (harmless(task.title.as_deref().unwrap_or(title))) }
+                    span.pill.{ "is-" (shown_status(task)) }.asks[asks(task)] { (task_mark(task)) (state(task, run)) }
                 }
-                @if let Some(reason) = task.note.as_ref().filter(|_| !task.is_running() && !asks(task)) {
-                    p.{ (if mark_of(&task.status) == "bad" { "problem" } else { "soft" }) } { (harmless(reason)) }
-                }
+                (subtitle(task))
                 @if let Some(last) = turns.last().filter(|last| last.task.id != run.id) {
                     p.soft { "This status is that of an earlier turn. " a href=(round.url(&format!("/tasks/{}", last.task.id))) { "Open the latest" } }
                 }
                 @if task.command.len() > LONG {
                     details #command hidden[has_prompt] { summary { code { (harmless(&task.command)) } } }
                 } @else { p hidden[has_prompt] { code { (harmless(&task.command)) } } }
-                @if reader.may_operate() { (refusal("Retry", no_retry.as_ref())) }
+                @if reader.may_operate() { (refusal("Retry", retry.as_ref().and_then(|retry| retry.refusal.as_ref()))) }
             }
-            @if reader.may_operate() { (actions(task, waits, no_retry.as_ref())) }
+            @if reader.may_operate() { (actions(task, waits, retry.as_ref())) }
         }
         (result(web, detail, task, &turns, round, &View::of(request), reader).await?)
         section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history, &detail.attempts)) }
@@ -117,8 +116,9 @@ async fn main(
         div.two {
             (output(task, &log, attempt))
             aside {
-                section.card data-part="facts" { (facts(detail, whole)) }
-                section.card data-part="history" { (transitions(task, &history)) }
+                // Those of a command are its results. An agent's results are above.
+                section.card data-part="facts" { details #facts open[!has_prompt] { summary { h2 { "Details" } } (facts(detail, whole)) } }
+                section.card data-part="history" { details #history open[!has_prompt] { summary { h2 { "History" } } (transitions(task, &history)) } }
             }
         }
         (graph::picture(&web.queue.dependency_graph(&run.id).await?))
@@ -148,17 +148,51 @@ async fn result(
         ..WholeTask::of(detail, web.impatient().work_state(&detail.task).await?, None)
     };
     let changes = changes::read(web, detail, view, reader).await?;
+    let said = note(task).unwrap_or_default();
+    let problem = whole.result.as_ref().and_then(|result| result.problem.as_deref());
+    let conversation = Conversation { page: task, turns, said, is_above_diff: changes.has_files() };
+    let first_turn = turns.first().map_or(&task.id, |turn| &turn.task.id);
     Ok(html! {
         div.review {
             p.cut data-part="unmerged" {
-                @if let Some(problem) = whole.result.as_ref().and_then(|result| result.problem.as_ref()) { strong { (with_code(problem)) } }
+                @if let Some(problem) = problem.filter(|problem| !said.contains(problem)) { strong { (with_code(problem)) } }
             }
-            (changes::evidence(&whole.task.work))
-            div.outcome { (conversation(task, turns)) (changes::branch(detail, &whole, &changes)) }
-            @if whole.definition.worktree.is_some() { (changes::files(detail, &changes, view).await) }
+            div.outcome { (evidence::card(&whole.task.work, turns, said)) (conversation.render()) }
+            @if whole.definition.worktree.is_some() {
+                (changes::branch(detail, &whole, &changes))
+                (changes::files(detail, &changes, view).await)
+                (sent::of_conversations(web, &[(first_turn, None)], changes.listing.as_ref()).await?)
+            }
             (review::bar(web, &whole, changes.tree.as_ref(), turns, round, reader).await?)
         }
     })
+}
+
+/// What the head says about the state. The evidence has its own card, and a question is in the conversation.
+fn note(task: &Task) -> Option<&str> {
+    if task.is_running() || asks(task) {
+        None
+    } else if task.work.is_marked() {
+        Some(without_evidence(&task.work))
+    } else {
+        task.note.as_deref()
+    }
+}
+
+/// The line below the title.
+fn subtitle(task: &Task) -> Markup {
+    let name = task.name.as_ref().filter(|_| task.title.is_some());
+    let cost = task.total_cost.and_then(|cost| cost.in_words());
+    let is_problem = mark_of(&task.status) == "bad";
+    let parts = [
+        name.map(|name| html! { b.name { (harmless(name)) } }),
+        cost.map(|cost| html! { (cost) }),
+        note(task).map(|note| html! { span.problem[is_problem] { (harmless(note)) } }),
+    ];
+    let parts = Vec::from_iter(parts.into_iter().flatten());
+    html! {
+        @if let Some((first, rest)) = parts.split_first() { p.soft { (first) @for part in rest { " · " (part) } } }
+    }
 }
 
 /// Its status is failed, but only because its agent has a question or is blocked.
@@ -183,14 +217,14 @@ fn state(task: &Task, run: &Run) -> String {
     }
 }
 
-fn actions(task: &Task, waits: bool, no_retry: Option<&Problem>) -> Markup {
+fn actions(task: &Task, waits: bool, retry: Option<&Retry>) -> Markup {
     let path = |verb: &str| format!("/tasks/{}/{verb}", task.id);
     html! {
         div.buttons {
             @if waits { button type="button" data-open="edit" { "Edit" } }
-            @if task.paused { (button("Resume", &format!("/tasks/{}/resume", task.id), None)) }
-            @else if waits { (button("Pause", &format!("/tasks/{}/pause", task.id), None)) }
-            @if task.is_over() { (button_unless("Retry", &path("retry"), retry_question(task), no_retry)) }
+            @if task.paused { (priced_button("Resume", &path("resume"), None, Price::of_task(task), None)) }
+            @else if waits { (button("Pause", &path("pause"), None)) }
+            @if let Some(retry) = retry { (retry.button(task)) }
             @else { (button("Cancel", &path("cancel"), Some("Really cancel?"))) }
         }
     }
@@ -304,7 +338,6 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
 
 fn transitions(task: &Task, history: &[HistoryEntry]) -> Markup {
     html! {
-        h2 { "History" }
         @if history.is_empty() { p.note.soft { "No transitions yet." } }
         dl {
             @for change in history.iter().rev().take(MOST) {

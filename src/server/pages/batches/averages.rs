@@ -52,10 +52,10 @@ pub(super) async fn section(
                     table {
                         thead { tr { @for (heading, _) in &columns {
                             @if is_result(heading) { (view.heading(batch, heading, true)) }
-                            @else { th scope="col" { (match heading.as_str() { "TIME" => "Duration".into(), "NOTE" => "Note".into(), name => harmless(name) }) } }
+                            @else { th scope="col" { (label(heading)) } }
                         } } }
                         tbody { @for at in 0..all.len() { tr { @for (heading, values) in &columns {
-                            td.num.end[is_result(heading)] { (harmless(&shortened(values[at].as_deref().unwrap_or_default(), MAX_VALUE))) }
+                            td.num.end[is_result(heading)].measured[is_result(heading)] data-label=(label(heading)) { (harmless(&shortened(values[at].as_deref().unwrap_or_default(), MAX_VALUE))) }
                         } } } }
                     }
                 }
@@ -63,4 +63,12 @@ pub(super) async fn section(
             }
         }
     })
+}
+
+fn label(heading: &str) -> String {
+    match heading {
+        "TIME" => "Duration".into(),
+        "NOTE" => "Note".into(),
+        name => harmless(name),
+    }
 }

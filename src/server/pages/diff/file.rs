@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 use super::code::Code;
 use super::listing::{
-    Listing, Read, blocking, changed_lines, id_of, is_deleted, labels, section_of, version_of,
+    Listing, Read, blocking, changed_lines, id_of, labels, section_of, version_of,
 };
 use crate::server::pages::Page;
 use crate::server::problem::{Answer, Problem};
@@ -36,10 +36,6 @@ pub(super) fn url(diff_url: &str, file: &DiffFile, hides_whitespace: bool) -> St
     let whitespace = if hides_whitespace { "&hide_whitespace=true" } else { "" };
     let joint = if diff_url.contains('?') { '&' } else { '?' };
     format!("{diff_url}{joint}file={}&version={}{whitespace}", id_of(file), version_of(file))
-}
-
-pub(super) fn is_folded(file: &DiffFile) -> bool {
-    file.is_generated || is_deleted(file) || changed_lines(file) == 0
 }
 
 pub(super) fn counts(insertions: u64, deletions: u64) -> Markup {

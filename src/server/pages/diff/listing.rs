@@ -1,6 +1,6 @@
 //! The files of a diff, and where their lines come from.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -9,6 +9,7 @@ use leasehold::internal::{DiffFile, DiffRange, PatchOptions, Sort};
 
 use crate::server::api::diffs::with_git;
 use crate::server::problem::{Answer, Problem};
+use crate::view::harmless::harmless;
 use crate::view::patch::{self, NO_FILE, Section};
 
 /// The budget of one file. If the whole file is larger, only its hunks are read.
@@ -58,7 +59,8 @@ impl Listing {
         blocking(move || {
             let lasting = range.in_checkout(&checkout);
             let (is_lasting, range) = (lasting.is_some(), lasting.unwrap_or(range));
-            let (files, unlisted) = range.files()?;
+            let (mut files, unlisted) = range.files()?;
+            sort(&mut files);
             Ok(Arc::new(Listing { files, unlisted, source: Source::Git(range, is_lasting) }))
         })
         .await
@@ -71,7 +73,7 @@ impl Listing {
             DiffFile::new(change, section.blobs(), section.modes())
         };
         let mut files: Vec<DiffFile> = diff.files.into_iter().map(file).collect();
-        files.sort_on(|file| file.is_generated);
+        sort(&mut files);
         let unlisted = (diff.stat.files as usize).saturating_sub(files.len());
         Arc::new(Listing { files, unlisted, source: Source::Stored(diff.patch) })
     }
@@ -98,6 +100,51 @@ impl Listing {
         recent.iter().find(|(known, _)| known == url).map(|(_, listing)| Arc::clone(listing))
     }
 
+    /// Where a line of some version of a file is in this diff. `None` if the diff lacks the file, or is the copy in the store.
+    pub(in crate::server::pages) async fn follow_line(
+        &self,
+        path: &str,
+        blob: &str,
+        line: usize,
+    ) -> Answer<Option<usize>> {
+        let Some(file) = self.file_at(path) else { return Ok(None) };
+        if file.blobs[1].starts_with(blob) {
+            return Ok(Some(line));
+        }
+        let Source::Git(range, _) = &self.source else { return Ok(None) };
+        let range = range.clone();
+        let blob = blob.to_owned();
+        blocking(move || range.follow_line(&file, &blob, line)).await.map(Some)
+    }
+
+    /// The commits that have written these added lines of a file, or without any, have removed those others.
+    pub(in crate::server::pages) async fn commits_of_lines(
+        &self,
+        path: &str,
+        blob: &str,
+        added: Vec<usize>,
+        removed: Vec<usize>,
+    ) -> Answer<BTreeSet<String>> {
+        let file = self.file_at(path).filter(|file| file.blobs[1].starts_with(blob));
+        let (Some(file), Source::Git(range, _)) = (file, &self.source) else {
+            let detail = "this file has changed since its page was loaded";
+            return Err(Problem::new(409, "no_diff", detail));
+        };
+        let range = range.clone();
+        if !added.is_empty() {
+            blocking(move || range.commits_adding(&file, &added)).await
+        } else if !removed.is_empty() {
+            blocking(move || range.commits_removing(&file, &removed)).await
+        } else {
+            Ok(BTreeSet::new())
+        }
+    }
+
+    /// `path` is as a page shows it.
+    fn file_at(&self, path: &str) -> Option<DiffFile> {
+        self.files.iter().find(|file| harmless(&file.change.path) == path).cloned()
+    }
+
     /// This blocks.
     pub(super) fn read(
         &self,
@@ -119,6 +166,15 @@ impl Listing {
             (patch, is_cut) => Ok(Read { patch, is_whole: options.is_whole, is_cut }),
         }
     }
+}
+
+/// The files that start folded come last, so that they push no changed line off the first screen.
+fn sort(files: &mut [DiffFile]) {
+    files.sort_on(|file| (file.is_generated, is_folded(file)));
+}
+
+pub(super) fn is_folded(file: &DiffFile) -> bool {
+    file.is_generated || is_deleted(file) || changed_lines(file) == 0
 }
 
 /// Finds a file in a patch by its contents, so that no quoted name needs parsing.
@@ -149,7 +205,7 @@ pub(super) fn changed_lines(file: &DiffFile) -> usize {
     file.change.insertions.unwrap_or(0).saturating_add(file.change.deletions.unwrap_or(0)) as usize
 }
 
-pub(super) fn is_deleted(file: &DiffFile) -> bool {
+fn is_deleted(file: &DiffFile) -> bool {
     file.modes[1] == NO_FILE
 }
 
