@@ -9,7 +9,7 @@ use testkit::bench::{Worker, on_postgres};
 use testkit::polling::until;
 
 use crate::serve::client::{Answer, Server};
-use crate::worktrees::support::{Repo, assert_has, exits, in_repo};
+use crate::worktrees::support::{COMMIT, Repo, assert_has, exits, in_repo};
 
 fn between<'a>(text: &'a str, start: &str, end: char) -> Option<&'a str> {
     Some(text.split_once(start)?.1.split_once(end)?.0)
@@ -247,13 +247,11 @@ fn the_page_warns_before_a_reply_would_use_another_key() {
 #[test]
 fn a_line_of_the_merged_branch_belongs_to_the_work_that_changed_it_last() {
     in_repo(|repo| {
-        repo.sh("seq 9 >numbers; git add numbers; git commit -qm Numbers");
+        repo.sh(&format!("seq 9 >numbers; git add numbers; {COMMIT} -m Numbers"));
         repo.agent("first", &["--stack"], "sed -i 's/2/two/; s/4/four/' numbers");
-        repo.work();
         // The merged branch takes in this commit, which moves every line.
-        repo.sh("sed -i '$a 10' numbers; sed -i '1i 0' numbers; git commit -qam More");
+        repo.sh(&format!("sed -i '1i 0' numbers; {COMMIT} -am More"));
         repo.agent("second", &["--stack"], "sed -i 's/four/vier/; /7/d' numbers");
-        repo.work();
         let browser = Browser::of(open(repo, &[]));
         let ask =
             |query: &str| browser.ask("GET", &format!("/merged/author?path=numbers&{query}"), "");
