@@ -25,9 +25,9 @@ pub use crate::client::review::{
 pub use crate::client::studio::{
     account_variables, environment_of_run, probe_accounts_of_runs, refresh_keys_of_runs, submit_run,
 };
-pub use crate::client::work_state::{is_piece_of_work, without_routine_merges};
 pub use crate::client::takeover::{Account, Handover, Resumption, Site, handover};
 pub use crate::client::work_details::{FailedCheck, advice_for, failed_check, unfinished_task};
+pub use crate::client::work_state::{is_piece_of_work, without_routine_merges};
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::isolated_reply::Unconfined;

@@ -20,6 +20,7 @@ use crate::cli::args::web::{ADDRESS, ClientOptions, WebOptions};
 use crate::cli::config;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::output::shell::users_shell;
 use crate::server::{Access, AgentRules, PublicUrl, Server, Settings, Site, Socket, Web, record};
 
 /// How long a running server may take to accept a connection.
@@ -126,6 +127,7 @@ pub(crate) fn settings(
         site: Site::default(),
         variables: agents.client_env.clone(),
         agents: rules(agents),
+        shell: users_shell(),
         prepare: Box::new(limits::of_kind),
         limits: limits::known(),
         metrics: None,

@@ -177,7 +177,7 @@ impl fmt::Display for LeftOutReason {
             Self::HasWorktree(path) => {
                 write!(
                     f,
-                    "its worktree is still in {path}; delete it with `leasehold clean --worktrees`"
+                    "its worktree is still in {path}; delete it with `leasehold prune --worktrees`"
                 )
             }
             Self::IsBase => f.write_str("an unfinished task builds on its branch"),

@@ -53,6 +53,7 @@ use leasehold::{Config, Error, NewTask, Queue};
 use metrics_exporter_prometheus::PrometheusHandle;
 use tokio::sync::{Semaphore, oneshot, watch};
 
+use crate::view::takeover::Shell;
 pub(crate) use access::{Access, Scope, Token, TokenFile};
 use access::{Browser, Caller, HasPassword};
 use endpoint::{Endpoint, ROOT, leave_unread};
@@ -91,6 +92,7 @@ pub(crate) struct Settings {
     /// The variables that clients may set for their tasks.
     pub variables: Vec<String>,
     pub agents: AgentRules,
+    pub shell: Shell,
     /// Adds to a new task what the configuration says of its kind.
     pub prepare: Box<dyn Fn(NewTask) -> NewTask + Send + Sync>,
     /// The limits that new tasks may name although nobody has made them yet, with their slots.
@@ -125,6 +127,7 @@ pub(crate) struct Common {
     site: Site,
     allow: AllowList,
     agents: AgentRules,
+    shell: Shell,
     variables: Vec<String>,
     prepare: Box<dyn Fn(NewTask) -> NewTask + Send + Sync>,
     limits: Vec<(String, Option<u32>)>,
@@ -154,6 +157,7 @@ impl Web {
             access,
             site,
             agents,
+            shell,
             variables,
             prepare,
             limits,
@@ -173,6 +177,7 @@ impl Web {
             allow,
             variables,
             agents,
+            shell,
             prepare,
             limits,
             metrics,

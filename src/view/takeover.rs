@@ -8,8 +8,8 @@ use leasehold::domain::secret::masked;
 use leasehold::internal::{Account, Handover, Resumption, Site, handover};
 use leasehold::{Error, Queue};
 
-/// Who will type the commands.
-pub(crate) struct Reader {
+/// Where the commands will be typed.
+pub(crate) struct Shell {
     /// The name of this machine, if the reader sits at a laptop that uses it as a box. Its paths mean nothing there.
     pub box_host: Option<String>,
     /// Gives the command of a custom kind.
@@ -49,10 +49,10 @@ pub(crate) struct Takeover {
 pub(crate) async fn takeover(
     queue: &Queue,
     work: &WorkSummary,
-    reader: &Reader,
+    shell: &Shell,
 ) -> Result<Takeover, Error> {
-    let found = handover(queue, work, reader.command_of_kind).await?;
-    Ok(found.map(|found| Takeover::of(&found, reader.box_host.as_deref())).unwrap_or_default())
+    let found = handover(queue, work, shell.command_of_kind).await?;
+    Ok(found.map(|found| Takeover::of(&found, shell.box_host.as_deref())).unwrap_or_default())
 }
 
 impl Takeover {

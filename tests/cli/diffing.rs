@@ -255,7 +255,7 @@ fn every_verb_says_what_a_task_has_left() {
     assert_has(&project.sh("leasehold show idle"), &["branch: no changes\n"]);
     assert_has(
         &project.sh("leasehold show kept"),
-        &["\nworktree: /", "\nkept: ", "results.db", "`leasehold clean --worktrees "],
+        &["\nworktree: /", "\nkept: ", "results.db", "`leasehold prune --worktrees "],
     );
 
     let idle = project.run("leasehold diff idle");

@@ -290,7 +290,7 @@ fn list_kept(trees: &[Worktree]) {
     trees.iter().for_each(|tree| failure::say(&format!("kept {}", described(tree, ""))));
     if !trees.is_empty() {
         failure::say(
-            "a task stays as long as its worktree does; `leasehold clean --worktrees` deletes both, with the work that is on no branch",
+            "a task stays as long as its worktree does; `leasehold prune --worktrees` deletes both, with the work that is on no branch",
         );
     }
 }

@@ -23,11 +23,11 @@ use serde::Serialize;
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::store::StoreOption;
-use crate::cli::args::{agent_kinds, environment, tasks};
-use crate::cli::link::forwarded::forwarded;
+use crate::cli::args::{environment, tasks};
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::outline::{has_parts, outline};
+use crate::cli::output::shell::users_shell;
 use crate::cli::output::work::name_for;
 use crate::cli::output::{cost, out, text};
 use crate::view::comparison::origin_of_results;
@@ -35,7 +35,7 @@ use crate::view::harmless::{Terminal, harmless, last_redraw};
 use crate::view::merges::has_check;
 use crate::view::reasons::reasons;
 use crate::view::results::{Definition, Reported, results_in_words};
-use crate::view::takeover::{Reader, takeover};
+use crate::view::takeover::takeover;
 use crate::view::tasks::{
     AFTER_INTERRUPTION, INTERRUPTED, attention_of, command_of, duration_of, label_of, outcome_of,
     peak_memory_of,
@@ -140,11 +140,7 @@ impl Show {
         let steps = queue.progress(&stored).await?.map(|progress| progress.words(now()));
         let name = name_for(&queue, &work).await?;
         let advice = advice_for(&queue, &work, &name, &environment::caller()).await?;
-        let reader = Reader {
-            box_host: forwarded().map(|this| this.laptop.host.clone()),
-            command_of_kind: |name| Some(agent_kinds::find(name)?.0.command.clone()),
-        };
-        let takeover = takeover(&queue, &work, &reader).await?;
+        let takeover = takeover(&queue, &work, &users_shell()).await?;
         // For a piece of work, the reason belongs to its state.
         let (reason_of_work, waits_for) =
             if shows_state(task, &work) { (waits_for, None) } else { (None, waits_for) };
@@ -244,7 +240,7 @@ fn worktree(detail: &TaskDetail, result: Option<&TaskResult>) -> String {
         }),
     };
     let removal =
-        |kept| format!("{kept}; `leasehold clean --worktrees {id}` removes it and the task");
+        |kept| format!("{kept}; `leasehold prune --worktrees {id}` removes it and the task");
     lines([
         (
             "branch",

@@ -17,6 +17,7 @@ pub(crate) mod pager;
 pub(crate) mod progress;
 pub(crate) mod queued;
 pub(crate) mod screen;
+pub(crate) mod shell;
 pub(crate) mod spreadsheet;
 pub(crate) mod systemd;
 pub(crate) mod text;

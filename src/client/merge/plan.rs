@@ -145,7 +145,7 @@ impl Queue {
         } else if !stored.tree.is_committed {
             return refused(
                 "its work is not committed",
-                "`leasehold clean TASK --worktrees` tries that again",
+                "`leasehold prune TASK --worktrees` tries that again",
             );
         } else if stored.work.branch.is_none() {
             return refused("it has no changes", "there is nothing to do");

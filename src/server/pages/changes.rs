@@ -123,7 +123,12 @@ pub(super) async fn file(web: Data<Web>, request: HttpRequest, id: Path<String>)
 }
 
 /// One line above the diff: the folded list of files, the folded paths of the branch, and how to take it.
-pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChanges) -> Markup {
+pub(super) fn branch(
+    detail: &TaskDetail,
+    whole: &WholeTask,
+    changes: &TaskChanges,
+    takeover: Markup,
+) -> Markup {
     let Some(tree) = &whole.definition.worktree else { return html! {} };
     let has_ended = detail.task.has_ended();
     // No event announces the removal of a tree, so the script polls for it.
@@ -158,10 +163,11 @@ pub(super) fn branch(detail: &TaskDetail, whole: &WholeTask, changes: &TaskChang
                     @if let Some(path) = &tree.path { dt { "Worktree" } dd { code { (harmless(path)) } } }
                     @if let Some(kept) = tree.kept_in_words() {
                         dt { "Kept" }
-                        dd { (harmless(&kept)) div.soft { "Remove it and the task with " code.copy { "leasehold clean --worktrees " (detail.summary.short_id) } } }
+                        dd { (harmless(&kept)) div.soft { "Remove it and the task with " code.copy { "leasehold prune --worktrees " (detail.summary.short_id) } } }
                     }
                 }
             }
+            (takeover)
             @if stat.files > 0 { a href="#output" { "Output ↓" } }
             p.next {
                 @if let Some((result, repository)) = merged.zip(tree.repository.as_ref()) {

@@ -27,6 +27,7 @@ mod round;
 mod selecting;
 mod sent;
 mod sign_in;
+mod takeover;
 mod task;
 mod timeline;
 

@@ -22,7 +22,7 @@ use super::review;
 use super::round::Round;
 use super::{
     DAY, Page, Reader, answer, button, changes, evidence, graph, length, life, mark_of,
-    priced_button, refusal, sent, shown_status, task_mark, with_code, words,
+    priced_button, refusal, sent, shown_status, takeover, task_mark, with_code, words,
 };
 use crate::server::Web;
 use crate::server::answers::{Task, WholeTask};
@@ -151,6 +151,7 @@ async fn result(
     let said = note(task).unwrap_or_default();
     let problem = whole.result.as_ref().and_then(|result| result.problem.as_deref());
     let conversation = Conversation { page: task, turns, said, is_above_diff: changes.has_files() };
+    let takeover = takeover::fold(web, &whole.task.work, reader).await?;
     let first_turn = turns.first().map_or(&task.id, |turn| &turn.task.id);
     Ok(html! {
         div.review {
@@ -159,9 +160,11 @@ async fn result(
             }
             div.outcome { (evidence::card(&whole.task.work, turns, said)) (conversation.render()) }
             @if whole.definition.worktree.is_some() {
-                (changes::branch(detail, &whole, &changes))
+                (changes::branch(detail, &whole, &changes, takeover))
                 (changes::files(detail, &changes, view).await)
                 (sent::of_conversations(web, &[(first_turn, None)], changes.listing.as_ref()).await?)
+            } @else {
+                section.folds data-part="takeover" { (takeover) }
             }
             (review::bar(web, &whole, changes.tree.as_ref(), turns, round, reader).await?)
         }

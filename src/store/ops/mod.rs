@@ -223,10 +223,10 @@ pub(crate) use upcoming::has_work_within;
 pub(crate) use usage::attempts_of;
 pub use waking::{Due, Glance, WakeTask, due_tasks, glance, next_due};
 pub use warned::needing_attention;
+pub(crate) use work_items::{Turns, description_of, resumed_totals, turns_of, work_items};
 pub(crate) use work_turns::{
     StoredTurns, ended_work, failed_work, recent_work, stored_turns, tasks_with_worktree,
 };
-pub(crate) use work_items::{Turns, description_of, resumed_totals, turns_of, work_items};
 pub use workers::{
     ForgetWorkers, Heartbeat, Leave, SetConcurrency, WorkerReport, last_heartbeat, list_builds,
     list_reports, read_clock,

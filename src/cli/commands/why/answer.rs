@@ -8,7 +8,7 @@ use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding;
 use leasehold::domain::words::short_id;
 use leasehold::internal::{
-    Explanation, FailedCheck, advice_for, failed_check, open_failures, unfinished_task,
+    Explanation, FailedCheck, advice_for, doings, failed_check, open_failures, unfinished_task,
 };
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
@@ -19,7 +19,6 @@ use crate::cli::args::environment;
 use crate::cli::output::batch;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::work::name_for;
-use crate::view::outputs::last_lines;
 use crate::view::tasks::outcome_of;
 use crate::view::work::shows_state;
 
@@ -82,7 +81,7 @@ impl Why {
         {
             slots = Slot::paths(&state_dir, &queue.store_id().await?).unwrap_or_default();
         }
-        Ok(last_lines(queue, &slots, [task]).await.remove(&task.id).map(|line| masked(&line)))
+        Ok(doings(queue, &slots, &[task]).await?.remove(&task.id))
     }
 
     async fn of_ended(
