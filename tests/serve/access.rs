@@ -54,6 +54,18 @@ fn each_wrong_request_gets_its_status_and_changes_nothing() {
 }
 
 #[test]
+fn a_link_from_another_site_is_opened_again_so_that_the_browser_sends_its_cookie() {
+    on_sqlite(|bench| {
+        let server = Server::start(bench, &["--no-worker"]);
+        let from = |site| {
+            server.ask_with("GET", "/tasks/7f3a", &format!("sec-fetch-site: {site}\r\n"), "")
+        };
+        assert!(from("cross-site").body.contains("href=\"/tasks/7f3a\" data-go"));
+        assert_eq!(from("same-origin").header("location"), Some("/sign-in"));
+    });
+}
+
+#[test]
 fn a_link_signs_a_browser_in_once_and_also_through_a_restart() {
     on_sqlite(|bench| {
         let server = Server::start(bench, &["--no-worker"]);

@@ -166,7 +166,7 @@ async fn answer(
     page: impl AsyncFnOnce(&Reader) -> Result<Page, Problem>,
 ) -> HttpResponse {
     let Ok(reader) = Reader::of(web, request, Scope::Read) else {
-        return see_other("/sign-in");
+        return sign_in::first(web, request);
     };
     // Read before the page, so that the script misses nothing that happens meanwhile.
     let newest = web.queue.newest_event().await.ok().flatten();

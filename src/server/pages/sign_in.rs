@@ -2,8 +2,8 @@
 
 use std::io;
 
-use actix_web::http::StatusCode;
 use actix_web::http::header::{self, HeaderName, HeaderValue};
+use actix_web::http::{Method, StatusCode};
 use actix_web::web::{self, Data, Path, Payload};
 use actix_web::{HttpMessage, HttpRequest, HttpResponse};
 use leasehold::process::peer::is_users_own;
@@ -28,6 +28,21 @@ const LONGEST_TOKEN: usize = 4096;
 
 pub(super) async fn page(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     sign_in_with(&web, &request, ADVICE)
+}
+
+/// Answers a request for a page that has no valid cookie. Browsers omit a `SameSite=Strict` cookie after a click on another site,
+/// such as on a notification in a chat, so a page of ours repeats that request.
+pub(super) fn first(web: &Web, request: &HttpRequest) -> HttpResponse {
+    let site = header_of(request, HeaderName::from_static("sec-fetch-site"));
+    let is_task = request.method() == Method::GET && request.path().starts_with("/tasks/");
+    if site != "cross-site" || !is_task || web.access.browser.is_some() {
+        return see_other("/sign-in");
+    }
+    respond(
+        StatusCode::OK,
+        "Opening",
+        html! { p { a href=(request.path()) data-go { "Continue" } } },
+    )
 }
 
 fn sign_in_with(web: &Web, request: &HttpRequest, words: &str) -> HttpResponse {
