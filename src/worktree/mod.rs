@@ -63,6 +63,7 @@ pub(crate) use merge::{
 };
 pub use merge::{PUBLISHED, REBASED, USERS_REFERENCES};
 pub(crate) use open::{Request, Session, Start};
+pub(crate) use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin, project_files};
 pub use project::{Caveat, INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};

@@ -66,7 +66,7 @@ pub(crate) fn find_origin(
 }
 
 /// Whether the checkout of a directory has uncommitted changes. Only a warning depends on it.
-fn has_uncommitted(directory: &Path) -> bool {
+pub(crate) fn has_uncommitted(directory: &Path) -> bool {
     let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
     // The project file is read from the checkout, so it needs no commit.
     let status = status.into_iter().chain(["--", ":/", ":(top,exclude,glob)**/.leasehold.toml"]);

@@ -101,9 +101,14 @@ fn what_a_list_leaves_out_is_repeated_only_if_nothing_is_queued() {
         assert_eq!(said_of(&list), [true, false]);
         repo.run(&["cancel", "todo.1"]);
         list += "- [ ] Two\n";
-        assert_eq!(said_of(&list), [false, true]);
-        list += "- [ ] Three\n";
         assert_eq!(said_of(&list), [false, false]);
         assert_eq!(said_of(&list), [true, true]);
+
+        repo.evening("- [ ] ; touch new\n", &["--check", "false", "--max-failures", "1"]);
+        repo.night();
+        assert_has(
+            repo.evening("- [ ] ; touch new\n- [ ] Three\n", &[]),
+            "todo.3 still needs you.",
+        );
     });
 }

@@ -5,14 +5,13 @@ use std::process::ExitCode;
 
 use clap::builder::Resettable;
 use clap::{Arg, Command};
-use leasehold::client::{Appended, ItemChange, ListedItem, NewBatch, TodoList};
+use leasehold::client::{Appended, ItemChange, ListedItem, NewBatch, TaskRef, TodoList, WorkState};
 use leasehold::domain::spec::Seconds;
-use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::internal::{git_command, preview_new_list};
 use leasehold::preview::checkout_of;
 use leasehold::types::TaskSettings;
-use leasehold::{Config, NewTask, Spec};
+use leasehold::{Config, NewTask, Queue, Spec};
 use unicode_width::UnicodeWidthStr;
 
 use super::add::QueueOptions;
@@ -158,6 +157,9 @@ impl Todo {
             warn_of_repeats(&queue, &batch, &appended.id).await;
         }
         let has_added = !added.is_empty();
+        if !appended.list.items.is_empty() {
+            summary.extend(still_stuck(&queue, &appended).await?);
+        }
         let ids = [unfinished_tasks(&appended), added].concat();
         if !ids.is_empty()
             && let Some(mut checks) =
@@ -277,15 +279,10 @@ fn print_changes(appended: &Appended, said: &Said) -> Result<(), Failure> {
             plural(changes.passed_over, "bullet")
         ));
     }
-    let new_rows = said.news(&appended.known, |row| Fact::Item {
-        task: &row.task.id,
-        status: row.status.map(Status::as_str),
-        is_discarded: row.is_discarded,
-        needs_reply: row.needs_reply,
-    });
     let mut shown = appended.clone();
     if !needs_reasons {
-        shown.known = new_rows.into_iter().cloned().collect();
+        // The user has dropped those items, or the summary names them.
+        shown.known.clear();
     }
     shown.warnings().iter().for_each(|warning| failure::say(warning));
     Ok(())
@@ -298,6 +295,19 @@ fn unchanged(appended: &Appended, file: &ListFile) -> Option<String> {
         count => format!("has nothing new: {} queued before", plural(count, "item")),
     };
     appended.list.items.is_empty().then(|| format!("{} {state}.", file.name))
+}
+
+/// Names the earlier items that need their user, who may expect this call to run them again.
+async fn still_stuck(queue: &Queue, appended: &Appended) -> Result<Option<String>, Failure> {
+    let tasks =
+        queue.tasks_by_id(appended.known.iter().map(|row| row.task.id.clone()).collect()).await?;
+    let states = queue.work_states(&tasks).await?;
+    let is_stuck = |task: &&TaskRef| {
+        states.get(&task.id).is_some_and(|work| work.state == WorkState::NeedsYou)
+    };
+    let stuck = Vec::from_iter(appended.known.iter().map(|row| &row.task).filter(is_stuck));
+    let verb = if stuck.len() == 1 { "needs" } else { "need" };
+    Ok(TaskRef::list(stuck).map(|names| format!("{names} still {verb} you.")))
 }
 
 /// Such as `They start from main.`

@@ -26,8 +26,6 @@ pub(crate) enum Fact<'a> {
     Base(&'a str),
     /// A limit of the project, of an agent's settings or of this machine, in the words of whoever has found it.
     Caveat(&'a str),
-    /// An item of a list has no result, and is not queued again.
-    Item { task: &'a str, status: Option<&'a str>, is_discarded: bool, needs_reply: bool },
     /// Whether merged results have a check.
     Merging { is_checked: bool },
     /// A check runs outside a sandbox.

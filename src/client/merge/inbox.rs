@@ -141,7 +141,7 @@ impl Queue {
             return Ok(None);
         };
         let path = PathBuf::from(&checkout);
-        Ok(match off_thread(move || has_uncommitted(&path, &[])).await {
+        Ok(match off_thread(move || has_uncommitted(&path)).await {
             Ok(false) => None,
             Ok(true) => Some(format!(
                 "warning: the reply will not see the uncommitted changes in {checkout}; to include them, commit them before it starts"
