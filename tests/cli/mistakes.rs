@@ -43,7 +43,7 @@ fn a_typical_mistake_gets_one_line_that_says_what_to_type() {
         (&["restart", "report"], 2, "`leasehold retry TASK`"),
         (&["cancel", "0"], 1, "no task matches"),
         (&["show", "reprot"], 1, "did you mean report?"),
-        (&["log", "report"], 1, "`leasehold log -f` waits for it"),
+        (&["log", "report"], 1, "`leasehold log -f report` waits for it"),
         // no permission, foreign store, wrong address, no store yet
         (&["submit", "command", "--", "true"], 1, "allow it with --allow-command"),
         (&["--store", &foreign, "list"], 1, "another"),

@@ -298,12 +298,13 @@ impl Log {
     fn not_started(&self, task: &Run) -> Failure {
         let word = self.task.as_deref().unwrap_or(&task.id);
         let why = outcome_of(task).unwrap_or_else(|| task.status.clone());
-        Failure::Refused(match is_over(task) {
-            true => format!("task {word:?} has no output: {why}"),
-            false => format!(
-                "task {word:?} has not started yet: `leasehold log -f` waits for it, `leasehold why` shows why"
-            ),
-        })
+        if is_over(task) {
+            return Failure::Refused(format!("task {word:?} has no output: {why}"));
+        }
+        let name = quoted(word);
+        Failure::Refused(format!(
+            "task {word:?} has not started yet: `leasehold log -f {name}` waits for it, `leasehold why {name}` shows why"
+        ))
     }
 }
 
@@ -421,7 +422,7 @@ fn no_output(task: &Run, attempt: i32) -> String {
         }
         None => format!(
             "attempt {attempt} of task {id} has no output here: it ran on another host, with another --state-dir or \
-             without a guardian, or its output was deleted; run `leasehold show` for its host and last output"
+             without a guardian, or its output was deleted; run `leasehold show {id}` for its host and last output"
         ),
     }
 }

@@ -115,7 +115,7 @@ impl Price {
     pub(super) fn explanation(self) -> Option<&'static str> {
         match self {
             Price::Free => None,
-            Price::Possible => Some("May pay for an agent, as for the repair of a failed merge"),
+            Price::Possible => Some("May lead to a paid run of an agent"),
             Price::Paid => Some("Pays for an agent"),
         }
     }
@@ -148,7 +148,7 @@ pub(super) struct Backlog {
 }
 
 impl Backlog {
-    /// Reads nothing unless a pause or a closed limit `is_holding` tasks.
+    /// Reads nothing unless a pause or a limit `is_holding` tasks.
     pub(super) async fn read(web: &Web, is_holding: bool) -> Answer<Backlog> {
         if !is_holding {
             return Ok(Backlog::default());

@@ -342,7 +342,9 @@ const BOUND: &str = r"none|\d{1,9}(\.\d+)?";
 pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse {
     answer(&web, &request, async |reader| {
         let limits = web.limits().await?;
-        let backlog = Backlog::read(&web, limits.iter().any(|limit| limit.is_closed)).await?;
+        let backlog = Backlog::read(&web, !limits.is_empty()).await?;
+        let price_of_saving = limits.iter().map(|it| backlog.price_of_opening(&it.name)).max();
+        let price_of_saving = price_of_saving.unwrap_or(Price::Free);
         let main = html! {
             div {
                 h1 { "Limits" }
@@ -392,7 +394,7 @@ pub(super) async fn limits(web: Data<Web>, request: HttpRequest) -> HttpResponse
                     label { "Tasks at once" input name="slots" type="number" min="1" max="1000000" required value="1"; }
                     label { "Weekly reserve, %" input name="reserve_percent" pattern=(BOUND) placeholder="unchanged" title="1 to 99, or none"; }
                     label { "Dollars in 24 h" input name="spend_usd" pattern=(BOUND) placeholder="unchanged" title="A number, or none"; }
-                    button.main { "Save" }
+                    button.main data-pays=[price_of_saving.label()] title=[price_of_saving.explanation()] { "Save" }
                 }
             }
         };

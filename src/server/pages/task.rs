@@ -364,6 +364,8 @@ fn transitions(task: &Task, history: &[HistoryEntry]) -> Markup {
 
 /// The form that changes a waiting task. Empty fields change nothing.
 fn edit(detail: &TaskDetail) -> Markup {
+    // An earlier start time can start it at once.
+    let price = Price::of_run(&detail.task).min(Price::Possible);
     let timeout = detail.settings.as_ref().and_then(|settings| settings.timeout);
     let timeout = timeout.map(|seconds| format!("{seconds}s"));
     html! {
@@ -376,7 +378,7 @@ fn edit(detail: &TaskDetail) -> Markup {
                 label { "Start" input name="after" placeholder="unchanged; 22:00 or 10m" autocomplete="off"; }
                 label.option { input name="next" type="checkbox"; "Start before all other waiting tasks" }
                 p.problem role="alert" {}
-                div.buttons { button type="button" data-close { "Close" } button.main { "Save" } }
+                div.buttons { button type="button" data-close { "Close" } button.main data-pays=[price.label()] title=[price.explanation()] { "Save" } }
             }
         }
     }
