@@ -27,7 +27,7 @@ pub use crate::client::studio::{
 };
 pub use crate::client::takeover::{Account, Handover, Resumption, Site, handover};
 pub use crate::client::work_details::{FailedCheck, advice_for, failed_check, unfinished_task};
-pub use crate::client::work_state::{is_piece_of_work, without_routine_merges};
+pub use crate::client::work_state::{is_piece_of_work, one_per_work};
 pub use crate::domain::cause::cause_of_check;
 pub use crate::domain::erased::Sort;
 pub use crate::domain::isolated_reply::Unconfined;

@@ -1,9 +1,9 @@
 //! What a running agent did last, and what it has reported as its cost.
 
-use super::Agent;
 use super::event::Event;
 use super::instruction::declared;
 use super::lines::events;
+use super::{Agent, claude};
 use crate::domain::ending::Cost;
 use crate::domain::markdown::prose;
 
@@ -33,6 +33,11 @@ pub(crate) fn last_action(agent: &'static Agent, tail: &str) -> LastAction {
         }
     }
     LastAction { words: None, cost }
+}
+
+/// The tokens of a turn that is still running, if its agent reports them. Only Claude Code does.
+pub(crate) fn tokens_so_far(agent: &Agent, output: &str) -> Option<Cost> {
+    (agent.name == claude::AGENT.name).then(|| claude::tokens_so_far(output))?
 }
 
 fn in_words(event: &Event) -> Option<String> {
@@ -83,6 +88,17 @@ mod tests {
         assert_eq!(words("claude", &[&[edit], &rest[..]].concat()).unwrap(), "editing a.py");
         assert_eq!(words("claude", &[edit, test, result]).unwrap(), "running pytest -q");
         assert_eq!(words("claude", &[&edit[20..], result]), None);
+    }
+
+    #[test]
+    fn a_message_counts_once_however_many_blocks_it_has() {
+        let block = |id| {
+            let usage = r#"{"input_tokens":5,"cache_read_input_tokens":100,"output_tokens":2}"#;
+            format!(r#"{{"type":"assistant","message":{{"id":"{id}","usage":{usage}}}}}"#)
+        };
+        let output = [block("a"), block("a"), block("b")].join("\n");
+        let cost = tokens_so_far(&claude::AGENT, &output).unwrap();
+        assert_eq!((cost.input_tokens, cost.output_tokens, cost.usd), (210, 4, None));
     }
 
     #[test]

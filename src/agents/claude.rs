@@ -4,6 +4,8 @@ pub(super) mod managed;
 mod quota;
 pub(super) mod settings;
 
+use std::collections::HashMap;
+
 use serde_json::Value;
 
 use super::event::{Cause, Event, Failure, cause_of, items, text, token_cost, tokens};
@@ -248,17 +250,31 @@ fn blocked_prompt(result: &Value) -> Option<String> {
 
 /// `modelUsage` covers the whole session with its sub-agents. `usage` covers one turn of the main agent.
 fn total(line: &Value) -> Option<Cost> {
-    let of_turn = || {
-        let usage = &line["usage"];
-        let mut cost = token_cost(usage, false)?;
-        cost.input_tokens +=
-            sum(usage, &["cache_creation_input_tokens", "cache_read_input_tokens"]);
-        Some(cost)
-    };
+    let of_turn = || tokens_of(&line["usage"]);
     let usd = dollars(&line["total_cost_usd"]);
     let of_price = Cost { input_tokens: 0, output_tokens: 0, usd, is_of_session: false };
     let cost = of_models(&line["modelUsage"]).or_else(of_turn).or(usd.map(|_| of_price))?;
     Some(Cost { usd, ..cost })
+}
+
+/// Adds up the tokens of the requests in an output. Claude Code prices them only at the end of its turn.
+pub(super) fn tokens_so_far(output: &str) -> Option<Cost> {
+    let lines = output.lines().filter(|line| line.starts_with(r#"{"type":"assistant""#));
+    // Each block of a message is an event that repeats its usage.
+    let mut by_message = HashMap::new();
+    for line in lines.filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
+        let message = &line["message"];
+        if let Some(cost) = tokens_of(&message["usage"]) {
+            by_message.insert(text(&message["id"]).to_owned(), cost);
+        }
+    }
+    by_message.into_values().reduce(Cost::plus)
+}
+
+fn tokens_of(usage: &Value) -> Option<Cost> {
+    let mut cost = token_cost(usage, false)?;
+    cost.input_tokens += sum(usage, &["cache_creation_input_tokens", "cache_read_input_tokens"]);
+    Some(cost)
 }
 
 fn of_models(models: &Value) -> Option<Cost> {

@@ -20,7 +20,9 @@ use crate::error::Error;
 use crate::report::ReportCost;
 use crate::report::work::WorkSummary;
 use crate::store::Run;
-use crate::store::ops::{ended_work, failed_work, recent_work, stored_results, unanswered};
+use crate::store::ops::{
+    attempts_of, ended_work, failed_work, recent_work, stored_results, turns_of,
+};
 
 /// With more tasks of work than this, git would take too long. Only the newest are then shown, and all count as tasks.
 const MAX_WORK_TASKS: u32 = 2000;
@@ -69,7 +71,7 @@ pub struct BoardCounts {
     pub interrupted: usize,
     /// Waiting tasks.
     pub waiting: usize,
-    /// Pieces of work that need their user, however old they are.
+    /// Pieces of work that need their user. Those with a worktree count however old they are.
     pub needs_you: usize,
     /// Pieces of work that are ready, however old they are.
     pub ready: usize,
@@ -87,7 +89,7 @@ pub struct BoardRow {
     pub task: Run,
     /// The turn that `task` merges, or else `task` again.
     pub turn: Run,
-    /// The name, title and cost of the turn, with the time and the host of `task`.
+    /// The name and the title of the turn, the time and the cost of all turns, and the host of `task`.
     pub summary: TaskSummary,
     /// Its state.
     pub work: WorkSummary,
@@ -249,8 +251,7 @@ impl Queue {
         } else if !recent.is_empty() {
             failed = self.read(failed_work(since, kinds)).await?;
         }
-        let mut ids = HashSet::<String>::from_iter(self.read(unanswered()).await?);
-        ids.extend(recent.iter().cloned());
+        let mut ids = HashSet::<String>::from_iter(recent.iter().cloned());
         let newest = seen.tasks.ended.iter().filter(|task| is_piece_of_work(task));
         ids.extend(newest.map(|task| task.id.clone()));
         let tasks = self.tasks_by_id(ids.into_iter().collect()).await?;
@@ -307,13 +308,20 @@ impl Queue {
         let ids = HashSet::<&String>::from_iter(all.iter().map(|task| &task.id));
         let outnamed = self.outnamed(ids.into_iter().cloned().collect()).await?;
 
+        let seconds = self.seconds_of_turns(&all).await?;
+
         let row = |(task, work): &(Run, WorkSummary)| {
             let turn = merged.iter().find(|turn| task.is_merge() && turn.id == work.task);
             let turn = turn.unwrap_or(task);
             let own = summaries.get(&task.id).cloned().unwrap_or_default();
+            let mut usage = own.usage;
+            let others =
+                seconds.get(&turn.id).into_iter().flatten().filter(|(id, _)| *id != task.id);
+            usage.total_seconds =
+                others.map(|(_, seconds)| *seconds).chain(usage.total_seconds).reduce(|a, b| a + b);
             let summary = TaskSummary {
                 started_at: own.started_at,
-                usage: own.usage,
+                usage,
                 host: own.host,
                 is_remote: own.is_remote,
                 is_interrupted: own.is_interrupted,
@@ -338,6 +346,22 @@ impl Queue {
         Ok(tasks.iter().map(row).collect())
     }
 
+    /// For each task of a piece of work, how long the ended attempts of each turn of that work have run.
+    async fn seconds_of_turns(
+        &self,
+        tasks: &[&Run],
+    ) -> Result<HashMap<String, Vec<(String, f64)>>, Error> {
+        let ids = Vec::from_iter(tasks.iter().filter(|it| it.is_work()).map(|it| it.id.clone()));
+        if ids.is_empty() {
+            return Ok(HashMap::new());
+        }
+        let turns = self.read(turns_of(ids.clone())).await?;
+        let all = HashSet::<&String>::from_iter(ids.iter().flat_map(|id| turns.of(id)));
+        let attempts = self.read(attempts_of(all.into_iter().cloned().collect())).await?;
+        let seconds = |turn: &String| Some((turn.clone(), attempts.get(turn)?.seconds?));
+        Ok(ids.iter().map(|id| (id.clone(), turns.of(id).filter_map(seconds).collect())).collect())
+    }
+
     async fn add_progress(&self, rows: &mut [BoardRow], slots: &[PathBuf]) -> Result<(), Error> {
         let tasks = Vec::from_iter(rows.iter().map(|row| &row.task));
         let mut found = self.progress_of(slots, &tasks).await?;
@@ -349,7 +373,9 @@ impl Queue {
                 WorkReason::Revert => Some("discarding"),
                 _ => None,
             };
-            let parts = stage.map(str::to_owned).into_iter().chain(progress.words);
+            // The output of a merge is mostly our own, and says less than that.
+            let words = progress.words.filter(|_| progress.is_phase || !row.task.is_merge());
+            let parts = stage.map(str::to_owned).into_iter().chain(words);
             row.doing = parts.reduce(|stage, words| format!("{stage}: {words}"));
             if let Some(reported) = progress.cost {
                 let stored = row.summary.total_cost.unwrap_or_default();

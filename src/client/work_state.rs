@@ -272,6 +272,7 @@ impl Queue {
                 destination: destination.clone(),
                 is_of_clone: stored.tree.remote.is_some(),
                 has_lost_start: git.branch.has_lost_start,
+                is_extended: git.branch.is_extended,
                 hindrance,
                 checkout: git.checkout.clone(),
             }),
@@ -388,15 +389,17 @@ fn merge_outcome(stored: &StoredResult, turn: &Run) -> MergeOutcome {
     }
 }
 
-/// Leaves out each merge whose work has another task among these.
+/// Leaves out the merges, repairs and earlier turns of each piece of work whose latest turn is among these tasks. An unfinished
+/// turn stays, since it may wait for a reason of its own.
 ///
 /// # Errors
 /// [`Error::Store`] when the store cannot be read.
-pub async fn without_routine_merges(queue: &Queue, mut tasks: Vec<Run>) -> Result<Vec<Run>, Error> {
-    let work_ids = queue.work_ids(&Vec::from_iter(&tasks)).await?;
-    let turns = tasks.iter().filter(|task| !task.is_merge());
-    let listed: HashSet<&String> = turns.filter_map(|task| work_ids.get(&task.id)).collect();
-    let is_listed = |task: &Run| work_ids.get(&task.id).is_some_and(|id| listed.contains(id));
-    tasks.retain(|task| !task.is_merge() || !is_listed(task));
+pub async fn one_per_work(queue: &Queue, mut tasks: Vec<Run>) -> Result<Vec<Run>, Error> {
+    let states = queue.work_states(tasks.iter().filter(|task| is_piece_of_work(task))).await?;
+    let listed: HashSet<String> = tasks.iter().map(|task| task.id.clone()).collect();
+    let has_other_row = |task: &Run| {
+        states.get(&task.id).is_some_and(|work| work.task != task.id && listed.contains(&work.task))
+    };
+    tasks.retain(|task| !(has_other_row(task) && (task.has_ended() || task.is_merge())));
     Ok(tasks)
 }

@@ -157,8 +157,8 @@ impl Row {
         row
     }
 
-    /// The user takes a merged branch as a whole, so an agent's sound result in it needs only its title and its evidence.
-    fn of_merged(task: &ReportedTask) -> Row {
+    /// For an agent's result that is taken, or in a merged branch. Without a problem, it needs only its title and its evidence.
+    fn brief(task: &ReportedTask) -> Row {
         let Some(title) = task.title.as_ref().filter(|_| task.problem().is_none()) else {
             return Row::of(task);
         };
@@ -217,13 +217,14 @@ impl Report {
             let together = Row { is_wide: true, ..Row::new(mark, "together", &branch.in_words()) };
             let results = self.contents_of(branch).into_iter();
             let rows =
-                results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::of_merged));
+                results.map(|(held, task)| task.map_or_else(|| Row::of_held(held), Row::brief));
             let title =
                 format!("{}  {}", branch.heading().to_uppercase(), harmless(&branch.command()));
             sections.push((title, [together].into_iter().chain(rows).collect(), None));
         }
         for group in self.result_groups() {
-            let mut rows = some_rows(group.tasks);
+            let row = if group.state == WorkState::Taken { Row::brief } else { Row::of };
+            let mut rows = Vec::from_iter(group.tasks.into_iter().map(row));
             if group.state == WorkState::Done {
                 rows = with_batches(BatchSection::Done, rows);
             }

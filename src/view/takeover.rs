@@ -8,6 +8,8 @@ use leasehold::domain::secret::masked;
 use leasehold::internal::{Account, Handover, Resumption, Site, handover};
 use leasehold::{Error, Queue};
 
+const WITHOUT_BRANCH: &str = "it has no branch, so the session edits yours; a later reply sees those commits if you add --update-base";
+
 /// Where the commands will be typed.
 pub(crate) struct Shell {
     /// The name of this machine, if the reader sits at a laptop that uses it as a box. Its paths mean nothing there.
@@ -30,7 +32,7 @@ impl Purpose {
     pub(crate) fn label(self) -> &'static str {
         match self {
             Purpose::Enter => "to try it",
-            Purpose::Setup => "then set it up",
+            Purpose::Setup => "if it has new dependencies",
             Purpose::Check => "then check it",
             Purpose::Resume => "to continue its session there",
         }
@@ -62,7 +64,7 @@ impl Takeover {
             (Some(_), Some(host)) => Some(Resumption::OnHost(host.into())),
             (Some(session), None) => Some(session.clone()),
         };
-        let note = resume.as_ref().and_then(note_of);
+        let mut note = resume.as_ref().and_then(note_of);
         let Some(enter) = enter(found, box_host.is_some()) else {
             let elsewhere = match &found.site {
                 Site::Host(host) if found.branch.is_some() => {
@@ -87,6 +89,9 @@ impl Takeover {
                 Account::Default | Account::Erased(_) | Account::Unknown(_) => String::new(),
             };
             commands.push((Purpose::Resume, variable + &line_of(words)));
+            if is_in_checkout && found.branch.is_none() {
+                note = note.or(Some(WITHOUT_BRANCH.into()));
+            }
         }
         if found.branch.is_some() || !commands.is_empty() {
             commands.insert(0, (Purpose::Enter, enter));

@@ -201,3 +201,23 @@ fn it_says_what_is_missing() {
         assert_has(repo.says(2, &["todo", "--each", "a=1"]), "use `leasehold agent`");
     });
 }
+
+#[test]
+fn a_pause_and_an_unfinished_reply_are_named_and_the_work_has_one_row() {
+    in_repo(|repo| {
+        let _worker = repo.paused_worker();
+        repo.todo("1. ; touch one\n", &[]);
+        fs::write(repo.root.join("TODO.md"), "1. ; touch one\n2. ; touch two\n").unwrap();
+        assert_has(repo.says(0, &["todo"]), "`leasehold resume`");
+        repo.night();
+
+        repo.run(&["reply", "todo.1", "touch three"]);
+        let waited = repo.says(0, &["wait", "todo"]);
+        assert!(
+            waited.contains("`leasehold wait --all`") && !waited.contains("git merge"),
+            "{waited}"
+        );
+        repo.night();
+        assert_eq!(repo.run(&["list"]).matches(" todo.1 ").count(), 1);
+    });
+}

@@ -163,3 +163,18 @@ fn the_advice_for_a_pause_ends_that_pause() {
         assert_eq!(repo.advised(&id), ["leasehold start"]);
     });
 }
+
+#[test]
+fn a_failed_check_that_was_fixed_by_hand_needs_only_a_merge() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.agent("t", &["--max-failures", "1", "--check", "test ! -e bad"], "touch bad good");
+        assert_eq!(repo.advised("t")[0], "leasehold reply t TEXT");
+        repo.sh("git switch -q leasehold/t; git rm -q bad; git commit -qm fix; git switch -q main");
+        assert_eq!(repo.advised("t")[0], "leasehold merge t");
+        repo.run(&["merge", "t"]);
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "A good");
+        assert_eq!(repo.agent_runs(), 1);
+    });
+}

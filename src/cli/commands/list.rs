@@ -15,7 +15,7 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
-use leasehold::internal::{Comparison, Sort, abridged, without_routine_merges};
+use leasehold::internal::{Comparison, Sort, abridged, is_piece_of_work, one_per_work};
 use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 
@@ -45,7 +45,7 @@ Examples:
 
 /// List the running tasks and the newest others
 ///
-/// For a coding agent or a worktree, STATUS is the state of the whole piece of work, such as ready or needs you. Its merges are listed only by name, with --status or --group, and in JSON and CSV. NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
+/// For a coding agent or a worktree, STATUS is the state of the whole piece of work, such as ready or needs you. Its merges and earlier turns are listed only with --status or --group, and in JSON and CSV. NOTE shows why a task is waiting, or how it ended and on which branch. Run `leasehold why` or `leasehold show` for details. The newest task comes last.
 /// SUBMITTER appears if a listed task is not your own, and HOST if one ran on another machine.
 ///
 /// The tasks of a batch are listed in their order, with their parameters.
@@ -177,7 +177,7 @@ const COLUMNS: &[Column<Row>] = &[
 const SUBMITTER: &str = "SUBMITTER";
 const HOST: &str = "HOST";
 const DEFAULT_LIMIT: u32 = 100;
-/// A piece of work usually has one merge, and another after a repair.
+/// How many tasks are read for each row, since a piece of work has merges and replies too.
 const TASKS_PER_ROW: u32 = 3;
 /// A narrower terminal has no room for the time of the submit.
 const NARROW: usize = 80;
@@ -230,8 +230,8 @@ impl List {
             )
         } else {
             let batches = self.submitter.batches(&queue, &self.tasks).await?;
-            let (tasks, omitted) = if self.folds_merges() {
-                self.read_without_merges(&queue).await?
+            let (tasks, omitted) = if self.folds_work() {
+                self.read_by_work(&queue).await?
             } else {
                 self.read(&queue, &batches, self.limit()).await?
             };
@@ -393,19 +393,19 @@ impl List {
     }
 
     /// A program, or a user who selects tasks, gets every task.
-    fn folds_merges(&self) -> bool {
+    fn folds_work(&self) -> bool {
         let selects = !self.tasks.is_empty() || !self.statuses.is_empty() || self.group.is_some();
         !selects && !self.json && !self.csv
     }
 
-    /// As [`List::read`], without the merges whose work has a row. That row shows how they have ended.
-    async fn read_without_merges(&self, queue: &Queue) -> Result<(Vec<Run>, usize), Failure> {
+    /// As [`List::read`], with one row for each piece of work.
+    async fn read_by_work(&self, queue: &Queue) -> Result<(Vec<Run>, usize), Failure> {
         let limit = self.limit();
         let (mut tasks, mut omitted) = self.read(queue, &[], limit).await?;
-        if omitted > 0 && tasks.iter().any(Run::is_merge) {
+        if omitted > 0 && tasks.iter().any(is_piece_of_work) {
             (tasks, omitted) = self.read(queue, &[], limit.saturating_mul(TASKS_PER_ROW)).await?;
         }
-        let mut tasks = without_routine_merges(queue, tasks).await?;
+        let mut tasks = one_per_work(queue, tasks).await?;
         // The oldest rows go, but never a running task.
         let surplus = tasks.len().saturating_sub(limit as usize);
         let is_at_rest = |task: &&Run| task.state() != Some(Status::Running);

@@ -25,7 +25,7 @@ const SHELL_LINES: usize = 2;
 
 /// Show what is running, waiting and has ended
 ///
-/// `leasehold` without a subcommand does the same. Each running task shows its time, its cost and what it is doing. An agent reports its cost only at the end of a turn.
+/// `leasehold` without a subcommand does the same. Each running task shows its time, its cost and what it is doing. An agent reports a price only at the end of a turn.
 #[derive(Debug, Default, clap::Args)]
 pub(crate) struct Overview {
     #[command(flatten)]

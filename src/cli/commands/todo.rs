@@ -156,7 +156,7 @@ impl Todo {
         if appended.added.start == 1 && appended.known.is_empty() {
             warn_of_repeats(&queue, &batch, &appended.id).await;
         }
-        let has_added = !added.is_empty();
+        let first_added = added.first().cloned();
         if !appended.list.items.is_empty() {
             summary.extend(still_stuck(&queue, &appended).await?);
         }
@@ -166,12 +166,12 @@ impl Todo {
                 start_if_none(&queue, store, state, &self.queueing.locks, command).await?
         {
             // New tasks have had their own warning of a bill.
-            checks.retain(|(name, _)| !has_added || *name != unattended::BILLING);
+            checks.retain(|(name, _)| first_added.is_none() || *name != unattended::BILLING);
             unattended::problems(checks).iter().for_each(|problem| said.warn_once(problem));
             summary.push("Started a worker.".into());
         }
         failure::sum_up(&summary);
-        if let Some(first) = ids.first() {
+        if let Some(first) = first_added.as_ref().or(ids.first()) {
             say_why_batch_waits(&queue, first, &appended.name).await;
         }
         self.queueing.finish_rows(&queue, ids).await

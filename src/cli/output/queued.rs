@@ -343,12 +343,13 @@ async fn say_obstacle(queue: &Queue, id: &str, is_new: bool, batch: Option<&str>
         return;
     }
     let mut blocking = found.iter().filter(|finding| finding.blocks && finding.check != SLOTS);
-    let Some(mut finding) = blocking.next() else { return };
+    let Some(first) = blocking.next() else { return };
+    // Its dependencies end by themselves, but a pause does not.
+    let mut finding = found.iter().find(|it| it.check == "pause" && !is_held).unwrap_or(first);
     if queue.live_workers().await.is_ok_and(|workers| workers.is_empty()) {
         failure::say(NO_WORKER);
         // A new worker would not start it either.
-        let Some(limit) = [finding].into_iter().chain(blocking).find(|it| it.check == "limit")
-        else {
+        let Some(limit) = [first].into_iter().chain(blocking).find(|it| it.check == "limit") else {
             return;
         };
         finding = limit;

@@ -32,6 +32,8 @@ pub(crate) struct Branches {
     pub is_of_clone: bool,
     /// Whether the base lacks the commit that the work has started from.
     pub has_lost_start: bool,
+    /// Whether the user has committed on its own branch.
+    pub is_extended: bool,
     pub hindrance: Option<Hindrance>,
     /// Where its own branch is checked out, as it is while the user tries it.
     pub checkout: Option<Checkout>,
@@ -153,6 +155,8 @@ pub(crate) enum Step {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum MergeCost {
     Usual,
+    /// The same for the work of an agent, which is paid to repair a conflict or a failed check.
+    MayRepair,
     /// It only runs the check again.
     Recheck,
     /// It brings the merged branch up to date.
@@ -195,6 +199,9 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
             vec![Some(after_red_base(facts, means)), reply]
         }
         WorkReason::RedBase => vec![Some(after_red_base(facts, means))],
+        WorkReason::CheckFailed if means.branches.as_ref().is_some_and(|it| it.is_extended) => {
+            vec![merge(MergeCost::Usual), reply, discard]
+        }
         WorkReason::CheckFailed if means.has_agent => vec![reply, discard],
         WorkReason::CheckFailed | WorkReason::Failed => vec![log, retry],
         WorkReason::Expired => vec![retry],
@@ -250,6 +257,9 @@ fn merge_step(facts: &Facts, means: &Means, cost: MergeCost) -> Option<Step> {
         Location::Unknown(Obscurity::GitFailed) | Location::BaseBranch | Location::GoneBase => None,
         Location::Unknown(Obscurity::OtherHost) if branches.is_of_clone => None,
         _ if branches.is_of_clone => Some(take_own(branches)),
+        _ if cost == MergeCost::Usual && means.has_agent => {
+            Some(Step::Merge(branches.destination.clone(), MergeCost::MayRepair))
+        }
         _ => Some(Step::Merge(branches.destination.clone(), cost)),
     }
 }
@@ -341,6 +351,7 @@ impl Step {
             Step::Retry => "runs it again",
             Step::RetryOnNewBase => "runs it again, once the base passes",
             Step::Merge(_, MergeCost::Usual) => "merges it",
+            Step::Merge(_, MergeCost::MayRepair) => "merges it, and may pay for a repair",
             Step::Merge(_, MergeCost::Recheck) => {
                 "checks the work again once the base passes, instead of paying for a retry"
             }
@@ -379,6 +390,6 @@ impl Step {
         matches!(
             self,
             Step::RetryOnNewBase | Step::Revert(_) | Step::AwaitRevert(_) | Step::ExplainRevert(_)
-        ) || matches!(self, Step::Merge(_, cost) if *cost != MergeCost::Usual)
+        ) || matches!(self, Step::Merge(_, cost) if !matches!(cost, MergeCost::Usual | MergeCost::MayRepair))
     }
 }

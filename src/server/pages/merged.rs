@@ -7,6 +7,7 @@ use std::sync::Arc;
 use actix_web::web::{Data, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::MergedBranch;
+use leasehold::client::WorkState;
 use leasehold::internal::{MergedCommit, MergedReview, Reviewed, merged_branches, merged_review};
 use maud::{Markup, html};
 use serde::Deserialize;
@@ -176,6 +177,9 @@ fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: 
         }
         @if let Some(warning) = &branch.warning { p.cut.remark { (with_code(warning)) } }
         @for name in &branch.earlier_versions { p.cut { "It has an earlier version of " (harmless(name)) "." } }
+        @for held in branch.results.iter().filter(|it| it.state.is_some_and(|it| it != WorkState::Ready)) {
+            p.cut { a href={ "/tasks/" (held.task) } { (harmless(&held.name)) } " is " (held.in_words()) "." }
+        }
         (reminder)
         dl.card.take {
             dt { (if branch.can_be_taken { "Take it" } else { "Before you take it" }) } dd { (copyable(&branch.command())) }

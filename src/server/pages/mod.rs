@@ -465,7 +465,11 @@ fn row(
                     }
                 }
                 @if let Some(by) = task.foreign_submitter() { span.by { (submitter_link(by)) } }
-                @if task.name.is_some() { code { (harmless(&task.purpose)) } }
+                @match &task.title {
+                    _ if task.name.is_none() => {},
+                    Some(_) => span.title { (harmless(&task.purpose)) },
+                    None => code { (harmless(&task.purpose)) },
+                }
                 span.last { (harmless(&last)) }
             }
             span.soft.where {

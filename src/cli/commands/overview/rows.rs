@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use leasehold::client::{WorkReason, WorkSummary};
+use leasehold::client::{ReportCost, WorkReason, WorkSummary};
 use leasehold::domain::secret::masked;
 use leasehold::domain::submitter::user_of;
 use leasehold::domain::worktree::Worktree;
@@ -127,7 +127,7 @@ impl Line {
     fn with_time_and_cost(row: &BoardRow) -> Line {
         Line {
             time: row.summary.usage.total_seconds.map(text::length).unwrap_or_default(),
-            cost: row.summary.total_cost.and_then(|cost| cost.in_words()).unwrap_or_default(),
+            cost: row.summary.total_cost.and_then(brief_cost).unwrap_or_default(),
             ..Line::of(row)
         }
     }
@@ -146,6 +146,16 @@ impl Line {
             .flatten()
             .find(|note| note.width() <= width && note.len() > self.note.len());
         cut(fitting.unwrap_or(&self.note), width)
+    }
+}
+
+/// Tokens without a price are rounded, as in `34k tokens`, since an agent uses millions.
+fn brief_cost(cost: ReportCost) -> Option<String> {
+    match cost.input_tokens.saturating_add(cost.output_tokens) {
+        _ if cost.usd.is_some() => cost.in_words(),
+        tokens @ 1_000_000.. => Some(format!("{:.1}M tokens", tokens as f64 / 1e6)),
+        tokens @ 1000.. => Some(format!("{}k tokens", tokens / 1000)),
+        _ => cost.in_words(),
     }
 }
 

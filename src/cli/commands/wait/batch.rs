@@ -1,6 +1,6 @@
 //! Waiting for a batch.
 
-use leasehold::client::{Selection, WaitEvent, WaitOptions, WorkState, WorkSummary};
+use leasehold::client::{Selection, WaitEvent, WaitOptions, WorkReason, WorkState, WorkSummary};
 use leasehold::domain::pause::{Pause, Scope};
 use leasehold::domain::task::COMMAND;
 use leasehold::domain::worktree;
@@ -94,7 +94,13 @@ async fn say_details(
         let states = by_urgency(pieces.iter().map(|(_, work)| work));
         let stuck = states.partition_point(|work| work.state == WorkState::NeedsYou);
         say_work(queue, &states[..stuck]).await;
-        remedies_for_work(queue, batch, &states).await?
+        if states.iter().any(|work| work.reason == WorkReason::Reply) {
+            // Taking the results now would miss them.
+            let purpose = "waits for the unfinished replies, which are no tasks of the batch";
+            vec![("leasehold wait --all".into(), purpose)]
+        } else {
+            remedies_for_work(queue, batch, &states).await?
+        }
     };
     let has_result = |task: Run| {
         task.action_kind != COMMAND || task.execution_target.as_deref() == Some(worktree::TARGET)
