@@ -128,7 +128,8 @@ fn lists_show_and_filter_by_the_submitter() {
             table.contains("SUBMITTER") && table.contains(ADA) && table.contains(BOB),
             "{table}"
         );
-        assert!(ada.out("status").contains("train (bob)"));
+        assert!(ada.out("status").contains(&format!("train {his:.4}")));
+        assert!(ada.out("status").contains(" (bob)"));
         assert!(ada.out("list --csv").lines().next().unwrap().contains(",submitter,"));
         assert!(ada.out(&format!("show {his}")).contains(&format!("\nsubmitter: {BOB}\n")));
         assert_eq!(ada.json("list")[1]["submitter"], json!(BOB));

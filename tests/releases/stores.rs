@@ -239,9 +239,8 @@ fn variables_of_format_1_stay_hidden_and_serve_a_retry() {
 fn the_overview_reports_only_workers_that_are_older() {
     on_release(FORMAT_2, |store| {
         let _current = store.worker();
-        let overview = until(|| {
-            Some(store.run(&[])).filter(|text| text.contains("1 worker")).ok_or("no worker".into())
-        });
+        until(|| check(store.run(&["--json"]).contains("\"workers\": 1"), "no worker"));
+        let overview = store.run(&[]);
         assert!(!overview.contains("older"), "{overview}");
         let now = "(SELECT max(last_heartbeat_at) FROM workers)";
         store.place.raw().run(&format!(
