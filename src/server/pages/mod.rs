@@ -467,7 +467,7 @@ fn row(
                 @if let Some(by) = task.foreign_submitter() { span.by { (submitter_link(by)) } }
                 @match &task.title {
                     _ if task.name.is_none() => {},
-                    Some(_) => span.title { (harmless(&task.purpose)) },
+                    Some(title) => span.title { (harmless(title)) },
                     None => code { (harmless(&task.purpose)) },
                 }
                 span.last { (harmless(&last)) }
