@@ -79,16 +79,22 @@ class Lists(Scenario):
                 self.assertCountEqual([task["id"] for task in listed], tasks)
 
     def test_each_section_of_the_overview_accounts_for_all_its_tasks(self) -> None:
-        sections = {text.split()[0].lower(): text for text in self.cli.run().split("\n\n")[1:]}
-        for group in ("running", "waiting", "ended"):
+        lines = self.cli.run().split("\n\n", 1)[1].splitlines()
+        for group, marks, states in (
+            ("running", "●", "running"),
+            ("waiting", "○", "waiting"),
+            ("ended", "✓✗↻–", "ended|with a problem"),
+        ):
             with self.subTest(group):
-                rows = re.findall(r"(?m)^\S ([0-9a-f-]{4,}) ", sections[group])
-                self.assert_lists(rows, self.groups[group])
-                self.assertEqual(len(rows) + omitted(sections[group]), len(self.groups[group]))
+                rows = [line for line in lines if line.startswith(tuple(marks))]
+                rest = [line for line in lines if re.match(rf"… and \d+ more ({states}):", line)]
+                ids = re.findall(r"(?m)^\S ([0-9a-f-]{4,}) ", "\n".join(rows))
+                self.assert_lists(ids, self.groups[group])
+                self.assertEqual(len(rows) + omitted("\n".join(rows + rest)), len(self.groups[group]))
 
     def test_the_counts_of_the_dashboard_equal_the_lists_they_link_to(self) -> None:
         page = self.pages.page("/")
-        links = page.one("[data-part=head]").all("a") + page.one("[data-part=ended]").one("h2").all("a")
+        links = page.one("[data-part=head]").all("a") + page.one("[data-part=problems]").one("h2").all("a")
         for group, tasks in self.groups.items():
             with self.subTest(group):
                 [link] = [link for link in links if group in link.text]
@@ -97,13 +103,18 @@ class Lists(Scenario):
 
     def test_each_section_of_the_dashboard_accounts_for_all_its_tasks(self) -> None:
         page = self.pages.page("/")
-        for group in ("running", "waiting", "ended"):
+        for group, parts in (
+            ("running", ["running"]),
+            ("waiting", ["waiting"]),
+            ("ended", ["problems", "ended"]),
+        ):
             with self.subTest(group):
-                section = page.one(f"[data-part={group}]")
-                # Waiting tasks are counted by reason.
-                shown = len(section.all(".row")) + sum(int(count.text) for count in section.all(".n"))
-                more = sum(omitted(link.text) for link in section.all(".more"))
-                self.assertEqual(shown + more, len(self.groups[group]))
+                count = 0
+                for section in (page.one(f"[data-part={part}]") for part in parts):
+                    # Waiting tasks are counted by reason.
+                    count += len(section.all(".row")) + sum(int(number.text) for number in section.all(".n"))
+                    count += sum(omitted(link.text) for link in section.all(".more"))
+                self.assertEqual(count, len(self.groups[group]))
 
     def test_a_search_finds_more_than_a_page(self) -> None:
         with self.subTest(via="pages"):
