@@ -1,4 +1,4 @@
-//! What is only worth reading for a single piece of work: its open task, its failed check, and exact commands.
+//! Details for `why` and `show` that cost too much to read for a list: the unfinished task, the failed check and the next commands.
 
 use super::Queue;
 use super::copy::copy_of;

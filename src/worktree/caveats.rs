@@ -15,7 +15,8 @@ pub fn caveats(settings: &TaskSettings) -> Vec<Caveat> {
     let given = settings.shell.iter().chain(&settings.env).filter(|_| settings.permitted);
     variables.extend(given.map(|(name, value)| (name.into(), value.into())));
     let needs = Needs::of(settings, settings.permitted);
-    let (check, setup) = (settings.check_line(), settings.setup().map(command_line));
+    let check = settings.check_line();
+    let setup = settings.setup().map(command_line);
     let project = Project::preview(&checkout, &subdirectory, variables, needs);
     project
         .map(|project| project.caveats(check.as_deref(), &setup.unwrap_or_default()))

@@ -55,7 +55,8 @@ pub(crate) fn find_origin(
         return Err(OriginError::NotCommitted(name));
     }
     let is_checked_out = base.is_none() || git.resolve("HEAD")?.as_ref() == Some(&commit);
-    let has_uncommitted = is_checked_out && has_uncommitted(directory);
+    // If git fails, the submit goes ahead without its warning.
+    let has_uncommitted = is_checked_out && matches!(has_uncommitted(directory), Ok(true));
     Ok(Origin {
         repository: users_checkout(repository),
         subdirectory,
@@ -65,12 +66,12 @@ pub(crate) fn find_origin(
     })
 }
 
-/// Whether the checkout of a directory has uncommitted changes. Only a warning depends on it.
-pub(crate) fn has_uncommitted(directory: &Path) -> bool {
+/// Whether the checkout of a directory has uncommitted changes.
+pub(crate) fn has_uncommitted(directory: &Path) -> Result<bool, WorktreeError> {
     let status = ["status", "--porcelain", "--untracked-files=normal", "--ignore-submodules=dirty"];
     // The project file is read from the checkout, so it needs no commit.
     let status = status.into_iter().chain(["--", ":/", ":(top,exclude,glob)**/.leasehold.toml"]);
-    Git::at(directory).timeout(TIMEOUT).beginning(status, 0).is_ok_and(|lines| !lines.is_empty())
+    Git::at(directory).timeout(TIMEOUT).beginning(status, 0).map(|lines| !lines.is_empty())
 }
 
 /// The files that git tracks below a directory, and the new ones beside them. Only a warning depends on them.

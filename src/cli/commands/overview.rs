@@ -23,7 +23,7 @@ const JSON_ENDED: u32 = 5;
 /// The command above the overview, and the prompt below it.
 const SHELL_LINES: usize = 2;
 
-/// Show what is running, waiting and has ended
+/// Show running, waiting and recently ended tasks
 ///
 /// `leasehold` without a subcommand does the same. Each running task shows its time, its cost and what it is doing. An agent reports a price only at the end of a turn.
 #[derive(Debug, Default, clap::Args)]

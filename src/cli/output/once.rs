@@ -55,7 +55,7 @@ impl Fact<'_> {
     }
 }
 
-/// What has been said for one repository, or for one directory outside of any.
+/// The facts that we have already printed for a repository. Outside git, they are kept per directory.
 pub(crate) struct Said {
     /// Without one, every fact is news.
     state_dir: Option<PathBuf>,

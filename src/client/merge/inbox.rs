@@ -29,7 +29,7 @@ use crate::store::ops::{
     stored_turns, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
-use crate::worktree::{BranchSummary, Search, has_uncommitted, listed};
+use crate::worktree::{BranchSummary, Search, WorktreeError, has_uncommitted, listed};
 
 /// A piece of work with its state.
 #[derive(Debug, Clone)]
@@ -141,7 +141,8 @@ impl Queue {
             return Ok(None);
         };
         let path = PathBuf::from(&checkout);
-        Ok(match off_thread(move || has_uncommitted(&path)).await {
+        let found = off_thread(move || has_uncommitted(&path)).await;
+        Ok(match found.map_err(WorktreeError::from).flatten() {
             Ok(false) => None,
             Ok(true) => Some(format!(
                 "warning: the reply will not see the uncommitted changes in {checkout}; to include them, commit them before it starts"

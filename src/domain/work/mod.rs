@@ -8,7 +8,7 @@
 //! | What do I type next? | [`advice`] |
 //! | What do its tests prove? | [`evidence`] |
 //! | Why has it not started? | [`order`] |
-//! | What is it doing? | [`phase`] |
+//! | Which step is running? | [`phase`] |
 //! | Why was it paid again? | [`payment`] |
 //! | Why does it count as taken? | [`taken`] |
 //! | What do scripts get? | [`released`] |

@@ -1,7 +1,7 @@
 //! Notifications for the default receiver: finding what to announce, and storing each announcement once.
 //!
 //! They are derived from stored state, not written with an outcome. So it does not matter which program ended a task, or when a
-//! worker dies, and tasks cost nothing extra. Cursors into the feed of events record what has been announced.
+//! worker dies, and tasks cost nothing extra. A cursor marks how far we have checked the events.
 
 use std::collections::HashSet;
 

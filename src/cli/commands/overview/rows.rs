@@ -42,7 +42,7 @@ struct List {
     lines: Vec<Line>,
     /// How many there would be without a bound.
     total: usize,
-    /// What they are, such as `running`.
+    /// The word for them in the summary line, as in `3 more running`.
     state: &'static str,
     /// The command that shows all.
     command: &'static str,

@@ -23,7 +23,7 @@ use crate::view::tasks::outcome_of;
 use crate::view::work::shows_state;
 
 impl Why {
-    /// Explains the work that a task belongs to. Its merge or an earlier turn may be what is waiting or running.
+    /// Explains the whole piece of work, since the task may have ended while its merge or a reply has not.
     pub(super) async fn answer(&self, queue: &Queue, task: &Run) -> Result<Vec<String>, Failure> {
         let work = queue.work_state(task).await?;
         let name = queue.names(std::slice::from_ref(&task.id)).await?.into_values().next();
