@@ -12,8 +12,9 @@ use crate::view::times::{formatted, short_time};
 const PHASES: [(Phase, &str); 3] =
     [(Phase::Running, "running"), (Phase::Parked, "parked"), (Phase::Waiting, "waiting")];
 /// The distances between labels, in seconds. Longer ones are whole days.
-const STEPS: [i32; 14] =
-    [1, 5, 15, 30, 60, 120, 300, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200];
+/// None is three times the one before it, which could leave a phone with a single label.
+const STEPS: [i32; 17] =
+    [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200];
 const DAY: f64 = 86_400.0;
 /// A phone has room for every second one.
 const MAX_TICKS: f64 = 9.0;
@@ -26,11 +27,16 @@ fn place(timeline: &Timeline, at: f64) -> f64 {
     (100.0 * (at - timeline.since) / (timeline.until - timeline.since)).clamp(0.0, 100.0)
 }
 
+/// The distance between the labels of a timeline of this duration, in seconds.
+fn step_for(duration: f64) -> f64 {
+    let least = duration / MAX_TICKS;
+    let step = STEPS.map(f64::from).into_iter().find(|step| *step >= least);
+    step.unwrap_or((least / DAY).ceil() * DAY)
+}
+
 /// Round local times, with their positions.
 fn ticks(timeline: &Timeline) -> Vec<(String, String)> {
-    let least = (timeline.until - timeline.since) / MAX_TICKS;
-    let step = STEPS.map(f64::from).into_iter().find(|step| *step >= least);
-    let step = step.unwrap_or((least / DAY).ceil() * DAY);
+    let step = step_for(timeline.until - timeline.since);
     let format = match step {
         ..60.0 => "%H:%M:%S",
         ..43_200.0 => "%H:%M",
@@ -112,6 +118,21 @@ fn cost(timeline: &Timeline, total: &str, grid: &Markup) -> Markup {
                 path.area d={ (line) "H100V100Z" } {}
                 path d={ (line) "H100" } vector-effect="non-scaling-stroke" {}
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_timeline_of_seconds_or_months_has_at_least_three_labels() {
+        let mut duration = 3.0;
+        while duration < 365.0 * DAY {
+            let labels = duration / step_for(duration);
+            assert!((3.0..=MAX_TICKS).contains(&labels), "{labels} labels in {duration} s");
+            duration *= 1.01;
         }
     }
 }
