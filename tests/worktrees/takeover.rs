@@ -130,6 +130,16 @@ fn a_reply_starts_from_a_branch_that_is_still_checked_out_and_warns_of_its_edits
 }
 
 #[test]
+fn a_reply_says_when_git_cannot_look_for_edits() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.agent("t", &[], "touch t");
+        repo.by_hand("t", "echo damaged >$(git rev-parse --git-path index)");
+        assert_has(repo.says(0, &["reply", "t", "cp t copy"]), "cannot look for changes in");
+    });
+}
+
+#[test]
 fn edits_in_a_kept_worktree_outlast_a_merge_and_reach_the_next_turn() {
     let take = format!("git merge -q {MERGED}");
     for (before, words) in [
