@@ -144,3 +144,16 @@ fn each_pattern_accepts_what_its_parser_accepts() {
         }
     });
 }
+
+/// `.ci/api` runs a generated client, which cannot read the other form.
+#[test]
+fn a_choice_of_words_is_a_plain_enum() {
+    on_sqlite(|bench| {
+        let document = Server::start(bench, &["--no-worker"]).get("/openapi.json");
+        let mut choices = values(&document, "oneOf").into_iter();
+        assert_eq!(choices.find(|choice| !values(choice, "const").is_empty()), None);
+        let state = &document["components"]["schemas"]["WorkState"];
+        assert!(state["enum"].as_array().unwrap().contains(&json!("waiting")), "{state}");
+        assert!(state["description"].as_str().unwrap().contains("* `waiting`: "), "{state}");
+    });
+}
