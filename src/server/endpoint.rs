@@ -331,7 +331,7 @@ pub(crate) fn document(endpoints: &[Endpoint]) -> Value {
     let path =
         |settings: &mut SchemaSettings| settings.definitions_path = "/components/schemas".into();
     let settings = SchemaSettings::draft2020_12().with(path);
-    let mut schemas = settings.with_transform(RecursiveTransform(as_plain_enum)).into_generator();
+    let mut schemas = settings.with_transform(RecursiveTransform(add_enum)).into_generator();
     let mut paths = Map::new();
     for endpoint in endpoints {
         let described = endpoint.describe(&mut schemas);
@@ -364,23 +364,13 @@ pub(crate) fn document(endpoints: &[Endpoint]) -> Value {
     })
 }
 
-/// Turns a `oneOf` of described words into an `enum`, and lists their meanings in its description. A client from
-/// openapi-python-client accepts only the first word of such a `oneOf`.
-fn as_plain_enum(schema: &mut Schema) {
-    let word = |choice: &Value| {
-        let meaning = choice["description"].as_str().unwrap_or_default();
-        Some((choice["const"].as_str()?.to_owned(), meaning.replace('\n', " ")))
-    };
-    let choices = schema.get("oneOf").and_then(Value::as_array);
-    let words: Option<Vec<_>> = choices.and_then(|all| all.iter().map(word).collect());
-    let Some(words) = words else { return };
-    let about = schema.get("description").and_then(Value::as_str).unwrap_or_default();
-    let meanings = String::from_iter(words.iter().map(|(word, it)| format!("\n* `{word}`: {it}")));
-    *schema = json_schema!({
-        "description": format!("{about}\n{meanings}"),
-        "type": "string",
-        "enum": Vec::from_iter(words.iter().map(|(word, _)| word)),
-    });
+/// Repeats a `oneOf` of words as an `enum`. Without that, a client from openapi-python-client accepts only the first word.
+fn add_enum(schema: &mut Schema) {
+    let choices = list(schema.as_value(), "oneOf");
+    let words: Option<Vec<&str>> = choices.map(|choice| choice["const"].as_str()).collect();
+    if let Some(words) = words.filter(|words| !words.is_empty()) {
+        schema.insert("enum".into(), json!(words));
+    }
 }
 
 /// `post /tasks/{task}/cancel` becomes `cancelTask`, `get /tasks` becomes `getTasks`.

@@ -95,7 +95,7 @@ def mcp_tools(home: Home) -> Any:
 
 
 def resolved(value: Any, root: Any = None, open_references: tuple[str, ...] = ()) -> Any:
-    """Inlines references, so that a schema may be moved or renamed. A choice of words becomes the equivalent enum."""
+    """Inlines references, so that a schema may be moved or renamed."""
     if isinstance(value, list):
         return [resolved(item, root, open_references) for item in value]
     if not isinstance(value, dict):
@@ -110,9 +110,6 @@ def resolved(value: Any, root: Any = None, open_references: tuple[str, ...] = ()
     for key, item in value.items():
         if key not in ("$ref", "$defs", "components"):
             result[key] = {} if (key, item) == ("schema", True) else resolved(item, root, open_references)
-    if "oneOf" in result and all(isinstance(choice.get("const"), str) for choice in result["oneOf"]):
-        words = [choice["const"] for choice in result.pop("oneOf")]
-        result |= {"type": "string", "enum": words}
     return result
 
 

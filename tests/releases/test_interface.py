@@ -49,8 +49,6 @@ class InterfaceTest(unittest.TestCase):
             ({"properties": {}}, True),
             ({"properties": {"title": {"type": "integer", "enum": ["a"]}}}, True),
             ({"properties": {"title": {"type": "string", "enum": ["b"]}}}, True),
-            ({"properties": {"title": {"oneOf": [{"const": "b"}]}}}, True),
-            ({"properties": {"title": {"oneOf": [{"const": "a"}]}}}, False),
             (old | {"required": ["title"]}, True),
             ({"properties": {"title": {"type": "string", "enum": ["b", "a"]}, "more": {}}}, False),
             ({"$ref": "#/$defs/moved", "$defs": {"moved": old}}, False),

@@ -145,15 +145,15 @@ fn each_pattern_accepts_what_its_parser_accepts() {
     });
 }
 
-/// `.ci/api` runs a generated client, which cannot read the other form.
+/// The client that `.ci/api` generates needs it.
 #[test]
-fn a_choice_of_words_is_a_plain_enum() {
+fn a_choice_of_words_also_has_an_enum() {
     on_sqlite(|bench| {
         let document = Server::start(bench, &["--no-worker"]).get("/openapi.json");
-        let mut choices = values(&document, "oneOf").into_iter();
-        assert_eq!(choices.find(|choice| !values(choice, "const").is_empty()), None);
-        let state = &document["components"]["schemas"]["WorkState"];
-        assert!(state["enum"].as_array().unwrap().contains(&json!("waiting")), "{state}");
-        assert!(state["description"].as_str().unwrap().contains("* `waiting`: "), "{state}");
+        let schemas = &document["components"]["schemas"];
+        assert!(values(&schemas["WorkState"], "const").contains(&&json!("waiting")));
+        for schema in schemas.as_object().unwrap().values().filter(|it| it["oneOf"].is_array()) {
+            assert_eq!(schema["enum"], json!(values(schema, "const")));
+        }
     });
 }
