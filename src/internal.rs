@@ -43,7 +43,7 @@ pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_signals_blocked};
 pub use crate::report::text::wrapped;
-pub use crate::report::work::{joint_advice, mark_of};
+pub use crate::report::work::{joint_advice, mark_of, outdated_check};
 pub use crate::store::meter::{Meter, Reading, Stage};
 pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem};
 pub use crate::worktree::{

@@ -296,7 +296,8 @@ impl Queue {
         let asking_repair = last_merge.filter(|_| facts.merge == MergeOutcome::RepairAsks);
         let subject = asking_repair.unwrap_or(&turns.latest);
         let steps = next_steps(decision.reason, &facts, &means);
-        let summary = details.summary(&facts, decision, steps, &subject.id);
+        let mut summary = details.summary(&facts, decision, steps, &subject.id);
+        summary.has_later_commits = git.branch.is_extended && facts.location.is_open();
 
         let problem = released::result_problem(&facts, merging.is_some());
         let result = TaskResult {

@@ -2,6 +2,7 @@
 
 use super::batch::BatchSection;
 use super::phrases::{at_least, dollars, grouped};
+use super::work::outdated_check;
 use super::{
     CheckResult, ClosedLimit, KeptWorktree, Report, ReportCost, ReportedBranch, ReportedTask,
     RunningTask, SetAsideBranch, WaitingTasks,
@@ -302,7 +303,7 @@ impl ReportedTask {
                 "Its check ran with `isolate = true`, and may need \"files\" for a database or a download.",
             ),
             (Isolation::Strict, WorkReason::RedBase | WorkReason::CheckFailed) => Some(
-                "If its check lacks a file or a variable of yours, merge it with --check-path or --check-env.",
+                "If its check lacks a file or a variable of yours, merge it with --check-path or --check-env. That may pay for repairs.",
             ),
             _ => None,
         }
@@ -352,6 +353,8 @@ impl ReportedTask {
         let has_passed_later = self.work.is_rechecked && !self.has_obstacle();
         notes.extend(has_passed_later.then(|| "check passed in its merge".into()));
         notes.extend(self.evidence_in_words());
+        let has_passed = self.check == Some(CheckResult::Passed);
+        notes.extend(outdated_check(&self.work).filter(|_| has_passed).map(Into::into));
         notes.extend(self.host.iter().filter(|_| self.is_remote).map(|host| format!("on {host}")));
         if let Some(result) = self.result.as_ref().filter(|result| result.problem.is_none()) {
             notes.extend((result.repairs > 0).then(|| plural(result.repairs, "repair")));

@@ -58,6 +58,14 @@ pub struct WorkSummary {
     /// Whether the merged branch has its latest turn.
     #[serde(skip)]
     pub(crate) is_merged: bool,
+    /// Whether its branch has commits that came after its last turn, and are not merged.
+    #[serde(skip)]
+    pub(crate) has_later_commits: bool,
+}
+
+/// The words that must follow a passed check and its evidence, if those are about an earlier commit.
+pub fn outdated_check(work: &WorkSummary) -> Option<&'static str> {
+    work.has_later_commits.then_some("its branch has changed since that check")
 }
 
 impl WorkSummary {

@@ -130,6 +130,32 @@ fn a_reply_starts_from_a_branch_that_is_still_checked_out_and_warns_of_its_edits
 }
 
 #[test]
+fn a_reply_says_that_it_leaves_a_branch_that_is_checked_out() {
+    in_repo(|repo| {
+        repo.agent("t", &[], "touch t");
+        repo.by_hand("t", "true");
+        assert_has(repo.says(0, &["reply", "t", "touch more"]), "continues on a new one");
+        repo.work();
+        assert_eq!(repo.shown("t", "branch").unwrap(), "leasehold/t-2");
+    });
+}
+
+#[test]
+fn a_passed_check_does_not_vouch_for_later_commits() {
+    in_repo(|repo| {
+        let is_outdated = || repo.run(&["report"]).contains("has changed since");
+        repo.with_identity();
+        repo.agent("t", &["--check", "test -e t"], "touch t");
+        assert!(!is_outdated());
+        repo.by_hand("t", "echo own >t; git commit -qam own; git switch -q main");
+        assert!(is_outdated());
+        repo.run(&["merge", "t"]);
+        repo.work();
+        assert!(!is_outdated());
+    });
+}
+
+#[test]
 fn a_reply_says_when_git_cannot_look_for_edits() {
     in_repo(|repo| {
         repo.with_identity();

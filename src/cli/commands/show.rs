@@ -16,7 +16,7 @@ use leasehold::domain::limit;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::{COMMAND, WORKFLOW};
-use leasehold::internal::{abridged, advice_for, proves};
+use leasehold::internal::{abridged, advice_for, outdated_check, proves};
 use leasehold::store::{EndedAttempt, HistoryEntry, Notification, Run};
 use leasehold::types::AgentOutcome;
 use serde::Serialize;
@@ -224,7 +224,8 @@ fn evidence(detail: &TaskDetail, work: &WorkSummary) -> String {
             (is_off && work.state == WorkState::Ready).then(|| none.into()),
         )]);
     };
-    let findings = evidence.findings().into_iter().map(|finding| ("evidence", Some(finding)));
+    let findings = evidence.findings().into_iter().chain(outdated_check(work).map(Into::into));
+    let findings = findings.map(|finding| ("evidence", Some(finding)));
     lines(findings.chain([("old tests", evidence.old_failure.clone())]))
 }
 

@@ -131,7 +131,7 @@ impl Queue {
         if rest.is_some() { Ok(rest) } else { self.edits_warning(&id).await }
     }
 
-    /// Warns that a reply to this task will not see what the user has edited in a checkout of its branch.
+    /// Warns that a reply to this task will not see what the user does in a checkout of its branch. We never move such a branch.
     pub(in crate::client) async fn edits_warning(&self, id: &str) -> Result<Option<String>, Error> {
         let Some(Entry { stored, git, .. }) = self.inbox_of(vec![id.into()]).await?.pop() else {
             return Ok(None);
@@ -142,13 +142,14 @@ impl Queue {
         };
         let path = PathBuf::from(&checkout);
         let found = off_thread(move || has_uncommitted(&path)).await;
-        Ok(match found.map_err(WorktreeError::from).flatten() {
-            Ok(false) => None,
-            Ok(true) => Some(format!(
-                "warning: the reply will not see the uncommitted changes in {checkout}; to include them, commit them before it starts"
-            )),
-            Err(error) => Some(format!("warning: cannot look for changes in {checkout}: {error}")),
-        })
+        let edits = match found.map_err(WorktreeError::from).flatten() {
+            Ok(false) => String::new(),
+            Ok(true) => format!("; it will not see the uncommitted changes in {checkout}"),
+            Err(error) => format!("; cannot look for changes in {checkout}: {error}"),
+        };
+        Ok(Some(format!(
+            "warning: the work's branch is checked out, so the reply continues on a new one, which `leasehold show` will name. Later commits on the old branch are left out{edits}"
+        )))
     }
 
     /// Whether the merge queue has stopped at this task, and the user has merged the work by hand.

@@ -2,6 +2,7 @@
 
 use leasehold::client::{CheckResult, Turn, WorkSummary};
 use leasehold::domain::describe::quoted;
+use leasehold::internal::outdated_check;
 use maud::{Markup, html};
 
 use crate::view::harmless::harmless;
@@ -15,9 +16,11 @@ pub(super) fn card(work: &WorkSummary, turns: &[Turn], said: &str) -> Markup {
     let output = Vec::from_iter(output.map(|line| harmless(&line.replace('\t', "  "))));
     // Only of an agent is the lack of a check worth a word.
     let last = turns.last().filter(|it| it.check.is_some() || it.has_ended && it.prompt.is_some());
+    let outdated = outdated_check(work).filter(|_| last.is_some_and(|it| it.check.is_some()));
     html! {
         section.card.evidence data-part="evidence" aria-label="Evidence" hidden[findings.is_empty() && last.is_none()] {
             @if let Some(last) = last { (check(last)) }
+            @if let Some(words) = outdated { p { b { (capitalized(words)) } } }
             @if let Some((first, rest)) = findings.split_first() {
                 h2.marked[work.evidence.as_ref().is_some_and(|it| it.is_marked())] { (harmless(&capitalized(first))) }
                 @for finding in rest { p.soft { (harmless(&capitalized(finding))) } }
