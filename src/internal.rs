@@ -4,8 +4,9 @@ pub use crate::agents::li::message_in;
 pub use crate::agents::sandbox::broken_sandbox;
 pub use crate::client::accounts::AccountMove;
 pub use crate::client::batches::{
-    Comparison, Configuration, Configurations, Statistic, changed_rows, open_failures,
-    preview_new_list,
+    CodeSpread, Comparison, Configuration, Configurations, PrunedTask, RanCode, Statistic,
+    changed_rows, code_spread, open_failures, preview_new_list, pruned_rows, pruned_task, ran_code,
+    saved_patch, unrecorded_code, with_row_files,
 };
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::board::{Board, BoardCounts, BoardList, BoardRow, board};
@@ -13,6 +14,7 @@ pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::isolated_reply::{isolation_of_reply, set_min_isolation};
 pub use crate::client::pacer::Pacer;
 pub use crate::client::progress::doings;
+pub use crate::client::prune::{count_pruned_rows, forgettable, losing_results};
 pub use crate::client::quotas::set_use_reserve;
 pub use crate::client::reply::start_new_session;
 pub use crate::client::resources::size_warnings;
@@ -22,6 +24,7 @@ pub use crate::client::review::{
     merged_branches, merged_review, range_of, reviewed, save_draft, save_sent_comments,
     sent_comments, without_evidence,
 };
+pub use crate::client::selection::meeting;
 pub use crate::client::studio::{
     account_variables, environment_of_run, probe_accounts_of_runs, refresh_keys_of_runs, submit_run,
 };
@@ -33,6 +36,7 @@ pub use crate::domain::erased::Sort;
 pub use crate::domain::isolated_reply::Unconfined;
 pub use crate::domain::isolation::Exposed;
 pub use crate::domain::resources::{OMP_THREADS, TASK_CPUS, memory_in_words};
+pub use crate::domain::results::condition::Condition;
 pub use crate::domain::sizes::{SIZE_FIELDS, parse_memory};
 pub use crate::domain::title::{BODIES, TITLE};
 pub use crate::domain::why::answer::Explanation;
@@ -45,6 +49,7 @@ pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_si
 pub use crate::report::text::wrapped;
 pub use crate::report::work::{joint_advice, mark_of, outdated_check};
 pub use crate::store::meter::{Meter, Reading, Stage};
+pub use crate::worktree::code::Unrecorded;
 pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem};
 pub use crate::worktree::{
     CASE_MARK, Caveat, DiffFile, DiffRange, Fault, INSTALLED, MIRRORS_MARK, PUBLISHED,

@@ -16,6 +16,7 @@ pub(super) mod outcome;
 mod output;
 mod payment;
 mod prepare;
+mod provenance;
 mod results;
 pub(super) mod retention;
 pub(super) mod sharing;
@@ -45,6 +46,7 @@ use crate::domain::batch::is_batch_limit;
 use crate::domain::ending::EndedBy;
 use crate::domain::limit;
 use crate::domain::reason::{Reason, ReasonCode};
+use crate::domain::results::Provenance;
 use crate::domain::run::{Attempt, QueuedTask};
 use crate::domain::status::Status;
 use crate::execution::guardian::attend;
@@ -54,7 +56,8 @@ use crate::execution::{
 use crate::gpus::Assignment;
 use crate::guardian::Guardian;
 use crate::process::BootTime;
-use crate::store::ops::{AttemptEnd, Outcome, StoredTask};
+use crate::store::Lane;
+use crate::store::ops::{AttemptEnd, Outcome, StoreProvenance, StoredTask};
 use outcome::{Belongings, finish, outcome_of, read_idle_timeout};
 use prepare::{Resolved, resolve, set_up};
 use silence::until_silent;
@@ -279,8 +282,16 @@ impl ExecutorActor {
         self.unless_stopped(ctx, Box::pin(start), orders, Self::launch);
     }
 
-    fn launch(&mut self, start: TaskStart, orders: Orders, ctx: &mut Context<Self>) {
+    fn launch(
+        &mut self,
+        (start, provenance): (TaskStart, Option<Provenance>),
+        orders: Orders,
+        ctx: &mut Context<Self>,
+    ) {
         info!("launch");
+        if let Some(provenance) = provenance {
+            self.keep_provenance(&provenance, ctx);
+        }
         let (limit, idle) = (start.settings.attempt_limit(), start.settings.idle_timeout);
         self.state.set_timeout(&self.attempt, start.settings.timeout);
         let needs = start.task.required_capabilities.as_deref().unwrap_or_default();
@@ -304,6 +315,24 @@ impl ExecutorActor {
             });
         }
         self.enforce_idle_timeout(idle, ctx);
+    }
+
+    /// Stores the provenance soon, so that a worker which adopts the task need not know it. Until then, the outcome takes it along.
+    fn keep_provenance(&mut self, provenance: &Provenance, ctx: &mut Context<Self>) {
+        let write = StoreProvenance::new(self.attempt.clone(), provenance);
+        self.belongings.provenance = Some(write.clone());
+        let due = async { tokio::time::sleep(provenance::STORE_AFTER).await };
+        self.after(ctx, due, move |actor, (), ctx| {
+            if actor.has_ended {
+                return;
+            }
+            let services = Arc::clone(&actor.state.services);
+            let stored = async move { services.writer.write_grouped(write, Lane::Second).await };
+            actor.after(ctx, stored, |actor, result, _| match result {
+                Ok(()) => actor.belongings.provenance = None,
+                Err(error) => warn!(%error, "cannot store the provenance yet"),
+            });
+        });
     }
 
     fn await_end(&self, launched: Launched, may_use_limits: bool, ctx: &mut Context<Self>) {
@@ -330,7 +359,7 @@ impl ExecutorActor {
             self.state.process_ended(&self.attempt);
         }
         let (state, attempt) = (Rc::clone(&self.state), self.attempt.clone());
-        let belongings = self.belongings;
+        let belongings = self.belongings.clone();
         let stored = async move {
             let mut outcome = outcome_of(&state.services, &result);
             if let Err(failure @ (LaunchFailure::NotHere(why) | LaunchFailure::Unprepared(why))) =

@@ -162,6 +162,7 @@ impl Services {
             listener: Default::default(),
             second_writer: Default::default(),
             git_memory: Default::default(),
+            differences: Default::default(),
         };
         Queue::of_worker(shared, self.writer.clone(), self.reader.abridged(false))
     }

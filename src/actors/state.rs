@@ -2,7 +2,9 @@
 
 pub(crate) mod exit;
 mod postponed;
+mod recent;
 mod start_trouble;
+pub(crate) mod surveys;
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::{HashMap, HashSet};
@@ -26,6 +28,7 @@ use crate::domain::status::Status;
 use crate::store::StoreError;
 use exit::ExitReason;
 use postponed::Postponed;
+use surveys::Surveys;
 
 /// A task has ended for good.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -126,6 +129,7 @@ pub(crate) struct State {
     pub stop_grace: Cell<Option<Duration>>,
     pub jumps: RefCell<JumpGuard>,
     pub postponed: RefCell<Postponed>,
+    pub surveys: Surveys,
     pub trouble: RefCell<Option<StartTrouble>>,
     /// Tasks whose claims are on their way. Each takes a slot.
     pub claiming: RefCell<HashSet<String>>,
@@ -186,6 +190,7 @@ impl State {
             stop_grace: Cell::default(),
             jumps: RefCell::new(jumps),
             postponed: RefCell::default(),
+            surveys: Surveys::default(),
             trouble: RefCell::default(),
             claiming: RefCell::default(),
             unanswered_claims: RefCell::default(),

@@ -41,7 +41,7 @@ pub(crate) mod pacer;
 mod paths;
 mod pause;
 pub(crate) mod progress;
-mod prune;
+pub(crate) mod prune;
 pub(crate) mod quotas;
 mod reconnect;
 pub(crate) mod reply;
@@ -51,7 +51,7 @@ pub(crate) mod retry;
 pub(crate) mod review;
 mod schedules;
 mod search;
-mod selection;
+pub(crate) mod selection;
 mod sizes;
 mod stacks;
 pub(crate) mod studio;
@@ -116,6 +116,7 @@ pub use crate::domain::batch::todo::{Checkbox, TodoItem, TodoList};
 pub use crate::domain::consistency::Fault;
 pub use crate::domain::dispatch::DispatchStatus;
 pub use crate::domain::merge::{ResultState, TaskResult};
+pub use crate::domain::results::provenance::Provenance;
 pub use crate::domain::spec::NewTaskRefusal;
 pub use crate::domain::work::evidence::{
     NewTests, OldTests, PlantedTest, TestEvidence, Uncertainty,
@@ -191,6 +192,7 @@ pub(crate) struct Shared {
     /// The second connection of large submits, once there was one.
     pub second_writer: OnceLock<Writer>,
     pub git_memory: merge::git_facts::GitMemory,
+    pub differences: crate::worktree::code::Differences,
 }
 
 impl Queue {
@@ -252,6 +254,7 @@ impl Queue {
             listener: Mutex::default(),
             second_writer: OnceLock::new(),
             git_memory: Default::default(),
+            differences: Default::default(),
         };
         Ok(Queue::of_worker(shared, writer, reader))
     }

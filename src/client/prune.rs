@@ -1,6 +1,7 @@
 //! Removing tasks that have ended.
 
 mod choice;
+mod rows;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -14,10 +15,11 @@ use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::store::meter::Stage;
 use crate::store::ops::{
-    ForgetBatches, Prune, Pruned, resize_cache, restart_log, settled_notifications, store_id,
-    whole_history,
+    DropRows, ForgetBatches, Prune, PruneRows, Pruned, RowFate, resize_cache, restart_log,
+    settled_notifications, store_id, whole_history,
 };
 use crate::store::{HistoryEntry, Mode, Store, StoreError};
+pub use rows::{count_pruned_rows, forgettable, losing_results};
 
 /// The longest pause after a transaction. A writer that waits for SQLite's lock tries again every 100 ms.
 const LONGEST_PAUSE: Duration = Duration::from_millis(120);
@@ -43,6 +45,10 @@ pub struct Removable {
     pub task_ids: Vec<String>,
     /// The selected tasks that stay.
     pub skipped: Vec<LeftOut>,
+    /// What becomes of their rows in batches.
+    fate: RowFate,
+    /// The ids of tasks that are gone already, and whose rows get that fate too.
+    pruned_rows: Vec<String>,
 }
 
 /// What happens to the history of removed tasks.
@@ -62,6 +68,8 @@ impl Queue {
     /// stay taken, costs stay in [`Queue::costs`], and a task that was retried still counts as retried. Tasks of lionagi's
     /// schedules are never removed. A task stays while its worktree is on disk, its batch is running or halted, or a
     /// task that stays needs it to run or to be retried. Unless statuses are given, so does work that the report keeps open.
+    ///
+    /// The row of a batch keeps its parameters, its results and its provenance for as long as the batch remembers it.
     ///
     /// Each transaction removes about 2000 tasks, so workers are not held up. After an interruption the same call
     /// continues.
@@ -94,7 +102,7 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be written.
     #[doc(hidden)]
     pub async fn remove(&self, task_ids: Vec<String>) -> Result<Pruned, Error> {
-        self.prune_many(&Removable { task_ids, skipped: Vec::new() }, HistoryFate::Keep).await
+        self.prune_many(&Removable { task_ids, ..Removable::default() }, HistoryFate::Keep).await
     }
 
     /// Removes the tasks that [`Queue::removable`] found, as [`Queue::prune`] does.
@@ -108,11 +116,24 @@ impl Queue {
     ) -> Result<Pruned, Error> {
         let work = async {
             let mut removed = Removed::default();
+            if tasks.fate == RowFate::Forget {
+                // The end of a batch follows from its rows, so it must be recorded before some of them go.
+                self.settle_batches().await?;
+            }
             self.meter.reach(Stage::Storing, 0, tasks.task_ids.len());
             let mut windows = tasks.task_ids.chunks(WINDOW);
             while let Some(window) = windows.next() {
-                self.prune_window(window.to_vec(), &mut history, windows.len() > 0, &mut removed)
-                    .await?;
+                self.prune_window(
+                    window.to_vec(),
+                    tasks.fate,
+                    &mut history,
+                    windows.len() > 0,
+                    &mut removed,
+                )
+                .await?;
+            }
+            for task_ids in tasks.pruned_rows.chunks(CHUNK) {
+                self.write(DropRows { task_ids: task_ids.to_vec(), fate: tasks.fate }).await?;
             }
             Ok(self.released(removed).await)
         };
@@ -131,6 +152,7 @@ impl Queue {
     async fn prune_window(
         &self,
         mut task_ids: Vec<String>,
+        fate: RowFate,
         history: &mut HistoryFate<'_>,
         has_more: bool,
         removed: &mut Removed,
@@ -139,7 +161,7 @@ impl Queue {
         let mut chunks = task_ids.chunks(CHUNK);
         while let Some(chunk) = chunks.next() {
             let has_more = has_more || chunks.len() > 0;
-            self.prune_chunk(chunk.to_vec(), history, has_more, removed).await?;
+            self.prune_chunk(chunk.to_vec(), fate, history, has_more, removed).await?;
         }
         Ok(())
     }
@@ -147,6 +169,7 @@ impl Queue {
     async fn prune_chunk(
         &self,
         mut task_ids: Vec<String>,
+        fate: RowFate,
         history: &mut HistoryFate<'_>,
         has_more: bool,
         removed: &mut Removed,
@@ -167,7 +190,8 @@ impl Queue {
         };
         removed.snapshots.extend(self.snapshots(task_ids.clone()).await?);
         let began = Instant::now();
-        let step = self.remove_rows(Prune { task_ids, notification_ids, with_history }).await?;
+        let step =
+            self.remove_rows(Prune { task_ids, notification_ids, with_history }, fate).await?;
         removed.counts.tasks += step.tasks;
         removed.counts.history += step.history;
         if has_more {
@@ -177,13 +201,14 @@ impl Queue {
         Ok(())
     }
 
-    async fn remove_rows(&self, prune: Prune) -> Result<Pruned, Error> {
+    async fn remove_rows(&self, prune: Prune, fate: RowFate) -> Result<Pruned, Error> {
         let mut removed = Pruned::default();
         let (mut rest, mut size) = (&prune.task_ids[..], prune.task_ids.len());
         let mut is_log_restarted = false;
         while !rest.is_empty() {
             let (now, later) = rest.split_at(size.min(rest.len()));
-            let write = self.write(Prune { task_ids: now.to_vec(), ..prune.clone() });
+            let write =
+                self.write(PruneRows(Prune { task_ids: now.to_vec(), ..prune.clone() }, fate));
             match self.meter.count(now.len(), write, |step| step.tasks).await {
                 Ok(step) => {
                     removed.tasks += step.tasks;

@@ -319,6 +319,10 @@ impl Queue {
             batch.changed = self.read(changed_members(batch.id.clone())).await?.len();
         }
         batches.sort_with(|(a, _), (b, _)| a.total_cmp(b));
+        let mut names = HashSet::new();
+        for (_, batch) in batches.iter_mut().rev() {
+            batch.is_outnamed = !names.insert(batch.name.clone());
+        }
         report.batches = batches.into_iter().map(|(_, batch)| batch).collect();
         Ok(())
     }

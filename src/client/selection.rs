@@ -8,6 +8,8 @@ use super::brief::Brief;
 use super::find::{MIN_PREFIX, Named};
 use super::left_out::{ChangeReport, LeftOut, LeftOutReason, TaskRef};
 use crate::domain::erased::Sort;
+use crate::domain::glob::matches;
+use crate::domain::results::Condition;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
 use crate::error::{Error, InvalidArgument};
@@ -40,7 +42,7 @@ pub struct Selection {
     ids: Vec<String>,
     pub(super) statuses: Vec<Status>,
     since: Option<f64>,
-    older_than: Option<f64>,
+    pub(super) older_than: Option<f64>,
     without_retried: bool,
     /// The statuses that count in a batch if `statuses` is empty.
     statuses_in_batches: Vec<Status>,
@@ -53,6 +55,13 @@ pub struct Selection {
     submitter: Option<SubmitterFilter>,
     /// Whether a change by pattern passes over the tasks of others if one's own match.
     pub(super) prefers_own: bool,
+    /// What the rows of batches must meet. With any, each word must name a batch.
+    pub(super) conditions: Vec<Condition>,
+}
+
+/// Keeps only the rows of the selected batches that meet all of these conditions.
+pub fn meeting(selection: Selection, conditions: &[Condition]) -> Selection {
+    Selection { conditions: conditions.to_vec(), ..selection }
 }
 
 impl Selection {
@@ -71,6 +80,7 @@ impl Selection {
             with_rows: false,
             submitter: None,
             prefers_own: true,
+            conditions: Vec::new(),
         }
     }
 
@@ -152,7 +162,14 @@ impl Selection {
 
     /// Whether a batch stands for all of its tasks.
     pub(super) fn has_whole_batches(&self) -> bool {
-        self.statuses.is_empty() && self.since.is_none() && self.older_than.is_none()
+        self.statuses.is_empty()
+            && self.since.is_none()
+            && self.older_than.is_none()
+            && self.conditions.is_empty()
+    }
+
+    pub(super) fn admits_submitter(&self, submitter: Option<&str>) -> bool {
+        self.submitter.as_ref().is_none_or(|wanted| wanted.matches(submitter))
     }
 
     fn check(&self) -> Result<(), InvalidArgument> {
@@ -281,7 +298,17 @@ impl Queue {
             tasks.iter_mut().for_each(|one| one.is_by_id = true);
         }
         for word in selection.words.iter().flatten() {
-            let missing = match self.named_among(word, preference).await {
+            let named = self.named_among(word, preference).await;
+            let is_other = match &named {
+                Ok(named) => matches!(named, Named::Task(_)),
+                Err(error) => error.is_not_found() && word.contains(['*', '?', '[']),
+            };
+            if is_other && !selection.conditions.is_empty() {
+                let given = format!("applied to {word:?}");
+                let rule = "it selects rows of a batch, so give the name of a batch";
+                return Err(InvalidArgument { what: "a condition", given, rule }.into());
+            }
+            let missing = match named {
                 Ok(Named::Task(task)) => {
                     let is_by_id =
                         task.id == *word || word.len() >= MIN_PREFIX && task.id.starts_with(word);
@@ -375,7 +402,12 @@ impl Queue {
         let statuses = if statuses.is_empty() { statuses_in_batches } else { statuses };
         let statuses = if *with_earlier_tries { Vec::new() } else { statuses.clone() };
         let read = |ids| self.read_selected(ids, selection.with_rows);
-        let latest = read(self.read(member_ids(id, statuses)).await?).await?;
+        let mut ids = self.read(member_ids(id.clone(), statuses)).await?;
+        if !selection.conditions.is_empty() {
+            let meeting = Box::pin(self.rows_meeting(id, &selection.conditions)).await?;
+            ids.retain(|id| meeting.contains(id));
+        }
+        let latest = read(ids).await?;
         if !with_earlier_tries {
             return Ok(latest);
         }
@@ -464,46 +496,4 @@ fn merge_repeated(tasks: &mut Vec<Selected>) {
     }
     let mut is_first = firsts.into_iter().enumerate().map(|(at, first)| at == first);
     tasks.retain(|_| is_first.next().unwrap_or(true));
-}
-
-/// Whether a glob pattern matches the whole name.
-pub(super) fn matches(pattern: &[char], name: &str) -> bool {
-    let name: Vec<char> = name.chars().collect();
-    let (mut p, mut n) = (0, 0);
-    // Only the last `*` ever needs to take more, which keeps the time quadratic.
-    let mut last_star = None;
-    while n < name.len() {
-        if pattern.get(p) == Some(&'*') {
-            p += 1;
-            last_star = Some((p, n));
-        } else if let Some(length) = matches_one(&pattern[p..], name[n]) {
-            (p, n) = (p + length, n + 1);
-        } else if let Some((after_star, taken)) = last_star {
-            (p, n) = (after_star, taken + 1);
-            last_star = Some((p, n));
-        } else {
-            return false;
-        }
-    }
-    pattern[p..].iter().all(|c| *c == '*')
-}
-
-/// Returns the length of the pattern's first element, if that matches `c`.
-fn matches_one(pattern: &[char], c: char) -> Option<usize> {
-    let first = *pattern.first()?;
-    let is_negated = matches!(pattern.get(1), Some('!' | '^'));
-    let start = 1 + usize::from(is_negated);
-    // As in a shell, a `]` at the start belongs to the set, and a `[` that is never closed is an ordinary character.
-    let end = (first == '[').then(|| (start + 1..pattern.len()).find(|at| pattern[*at] == ']'));
-    let Some(end) = end.flatten() else { return (first == '?' || first == c).then_some(1) };
-    let (mut set, mut is_in_set) = (&pattern[start..end], false);
-    while let [low, rest @ ..] = set {
-        let (high, rest) = match rest {
-            ['-', high, rest @ ..] => (high, rest),
-            _ => (low, rest),
-        };
-        is_in_set |= (*low..=*high).contains(&c);
-        set = rest;
-    }
-    (is_in_set != is_negated).then_some(end + 1)
 }

@@ -213,7 +213,8 @@ impl Queue {
         let tasks = tasks.map(|one| one.task).filter(|task| task.has_ended());
         let ended: HashSet<String> = tasks.map(|task| task.id).collect();
         // A failure that is removed too needs no directory. If the selection cannot be removed, all of its tasks stay.
-        let Removable { task_ids, skipped } = self.removable(selection).await.unwrap_or_default();
+        let Removable { task_ids, skipped, .. } =
+            self.removable(selection).await.unwrap_or_default();
         let with_tree =
             skipped.into_iter().filter(|left| matches!(left.reason, LeftOutReason::HasWorktree(_)));
         let going: Arc<HashSet<String>> =

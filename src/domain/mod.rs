@@ -33,7 +33,7 @@ pub use tasks::{
 };
 pub(crate) use tasks::{
     agent_outcome, changes, check_progress, checkouts, diagnosis, grounds, isolated_reply,
-    isolation, merge, moves, network, options, out_of_memory, remote, sizes, title,
+    isolation, merge, moves, network, options, out_of_memory, remote, sizes, surroundings, title,
 };
 #[cfg(feature = "postgres")]
 pub(crate) use text::cut_json;
@@ -41,7 +41,7 @@ pub(crate) use text::quote::quoted;
 pub use text::{
     bashism, decode, habits, harmless, json, markdown, nearest, notation, secret, words,
 };
-pub(crate) use text::{cause, excerpt, fnv, placeholders, stored_names, timestamp};
+pub(crate) use text::{by_value, cause, excerpt, fnv, glob, placeholders, stored_names, timestamp};
 
 pub use compat::modules::*;
 

@@ -68,6 +68,9 @@ impl TaskStart {
 #[derive(Debug)]
 pub struct TaskTree {
     pub(crate) path: std::path::PathBuf,
+    /// The root of the checkout that it belongs to, and the commit that it starts from.
+    pub(crate) repository: String,
+    pub(crate) base: String,
     /// Whether it has the files of the last attempt.
     pub(crate) is_reused: bool,
     /// The task's directory in the checkout.

@@ -7,6 +7,7 @@ use super::{Report, ReportCounts, ReportedTask};
 use crate::domain::batch::Batch;
 use crate::domain::describe::quoted;
 use crate::domain::status::Status;
+use crate::domain::words::short_id;
 use crate::domain::work::state::WorkState;
 
 /// A batch in a report. Its numbers cover all of its tasks, also those that ended before the period.
@@ -43,6 +44,9 @@ pub struct ReportedBatch {
     /// How many of the cancelled tasks were replies, whose work is listed elsewhere.
     #[serde(skip)]
     pub(crate) cancelled_replies: usize,
+    /// Whether its name refers to a newer batch.
+    #[serde(skip)]
+    pub(crate) is_outnamed: bool,
 }
 
 /// Where a batch is listed.
@@ -69,6 +73,7 @@ impl ReportedBatch {
             counts,
             failures: Vec::new(),
             waiting_reason: None,
+            is_outnamed: false,
             has_open_failure: batch.counts.open_failures() > 0,
             cancelled_replies: batch
                 .work
@@ -84,7 +89,8 @@ impl ReportedBatch {
         text.extend(self.is_halted.then_some("; halted"));
         text.extend(self.waiting_reason.iter().map(|reason| format!(": {reason}")));
         if self.counts.attention > 0 {
-            text += &format!("; see `leasehold show {}`", quoted(&self.name));
+            let word = if self.is_outnamed { short_id(&self.id) } else { quoted(&self.name) };
+            text += &format!("; see `leasehold show {word}`");
         }
         text
     }

@@ -17,8 +17,16 @@ use serde_json::json;
 use super::problem::{Answer, Problem};
 
 /// The fields that a task lacks.
-pub(crate) const BATCH_FIELDS: [&str; 7] =
-    ["each", "max_parallel", "halt_after", "stagger", "append", "append_by", "in_order"];
+pub(crate) const BATCH_FIELDS: [&str; 8] = [
+    "each",
+    "max_parallel",
+    "halt_after",
+    "stagger",
+    "append",
+    "append_by",
+    "in_order",
+    "by_value",
+];
 /// Each task costs time for each column, and the checks of a grid are quadratic.
 const MAX_COLUMNS: usize = 1000;
 
@@ -30,6 +38,7 @@ pub(crate) struct BatchForm {
     halt_after: Option<u32>,
     stagger: Option<Duration>,
     is_in_order: bool,
+    is_by_value: bool,
     pub appends: bool,
     pub append_by: Option<String>,
 }
@@ -41,7 +50,7 @@ impl BatchForm {
         let Value::Object(mut fields) = json::parse_unique(text).map_err(not_json)? else {
             return Err(Problem::invalid_task("not_an_object", "a batch is a JSON object"));
         };
-        let [each, max_parallel, halt_after, stagger, append, append_by, in_order] =
+        let [each, max_parallel, halt_after, stagger, append, append_by, in_order, by_value] =
             BATCH_FIELDS.map(|name| fields.shift_remove(name).unwrap_or_default());
         let text = Value::Object(fields).to_string();
         let mut template = Spec::from_json(&text).map_err(with_batch_fields)?;
@@ -67,7 +76,13 @@ impl BatchForm {
                 return Err(Problem::invalid_task("append", detail));
             }
         };
+        let is_by_value = match by_value {
+            Value::Null => false,
+            Value::Bool(is_by_value) => is_by_value,
+            _ => return Err(Problem::invalid_task("by_value", "by_value takes true or false")),
+        };
         Ok(BatchForm {
+            is_by_value,
             is_in_order,
             appends,
             append_by,
@@ -103,6 +118,7 @@ impl BatchForm {
         template.settings.cwd = cwd.or(template.settings.cwd);
         let batch = NewBatch::new(template, self.parameters);
         let batch = if self.is_in_order { batch.in_order() } else { batch };
+        let batch = if self.is_by_value { batch.by_value() } else { batch };
         Ok(batch.max_parallel(self.max_parallel).halt_after(self.halt_after).stagger(self.stagger))
     }
 }
@@ -117,8 +133,9 @@ fn with_batch_fields(refusal: NewTaskRefusal) -> Problem {
 }
 
 fn count(field: &'static str, value: &Value) -> Answer<Option<u32>> {
-    match value.as_number::<i32>() {
-        Some(number) if number > 0 => Ok(Some(number.unsigned_abs())),
+    let is_count = |number: &f64| number.fract() == 0.0 && (1.0..=i32::MAX.into()).contains(number);
+    match value.as_number().filter(is_count) {
+        Some(number) => Ok(Some(number as u32)),
         _ if value.is_null() => Ok(None),
         _ => {
             let detail = format!("{field} is invalid: give a whole number from 1 to {}", i32::MAX);
@@ -238,8 +255,9 @@ impl JsonSchema for BatchForm {
             count("Cancel the waiting tasks after this many failures."),
             json!({ "description": "Start its tasks at least this far apart: a duration such as 3s, or a number of seconds.", "type": ["string", "number", "null"] }),
             json!({ "description": "Add only the rows that the batch with this name lacks, or create it.", "type": ["boolean", "null"] }),
-            json!({ "description": "As append, but a row is known by this column alone.", "type": ["string", "null"] }),
+            json!({ "description": "As append, but a row is known by these columns alone. Separate several with commas.", "type": ["string", "null"] }),
             json!({ "description": "Start each task when the one before is merged, also across appends. It implies stack.", "type": ["boolean", "null"] }),
+            json!({ "description": "Compare numbers, booleans and dates by value, so that 1e-3 is 0.001. The batch remembers it for appends and averages.", "type": ["boolean", "null"] }),
         ];
         let mut schema = Spec::json_schema(generator);
         if let Some(fields) = schema.get_mut("properties").and_then(|all| all.as_object_mut()) {

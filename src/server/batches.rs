@@ -1,5 +1,6 @@
 //! The operations on batches that HTTP and MCP share.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -7,7 +8,7 @@ use indexmap::IndexSet;
 use leasehold::client::{Appended, BatchTask, LeftOutReason, NewBatch, Selection, WaitOptions};
 use leasehold::domain::status::Status;
 use leasehold::domain::why::Finding;
-use leasehold::internal::{Comparison, Configurations};
+use leasehold::internal::{Comparison, Configurations, pruned_task};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, NewTask, Spec};
@@ -15,7 +16,7 @@ use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 
 use super::Web;
-use super::answers::{ShownBatch, Tasks};
+use super::answers::{ShownBatch, Task, Tasks};
 use super::batch_form::BatchForm;
 use super::forms::RetryForm;
 use super::problem::{Answer, Problem};
@@ -186,19 +187,17 @@ impl Web {
     /// `over` lists parameters with commas.
     pub(super) async fn averaged(
         &self,
-        batches: Vec<Batch>,
-        statuses: &[Status],
+        comparison: &Comparison,
         over: &str,
-        sort: Option<&str>,
         limit: u32,
     ) -> Answer<Configurations> {
         let over: Vec<String> =
             over.split(',').filter(|name| !name.is_empty()).map(Into::into).collect();
-        let comparison = Comparison::of(batches, statuses, sort.unwrap_or_default());
-        Ok(averaged(&self.queue, &comparison, &over, limit as usize).await?)
+        Ok(averaged(&self.queue, comparison, &over, limit as usize).await?)
     }
 
     /// Lists a page of the tasks of batches, by their numbers or in the order of `sort`. No status means any.
+    /// With any `sort`, even an empty one, it is a table of results and so has the pruned rows too.
     pub(super) async fn batch_page(
         &self,
         batches: &[Batch],
@@ -210,9 +209,18 @@ impl Web {
         let after = cursor.map_or(Ok(0), str::parse).map_err(|_| Problem::invalid_cursor())?;
         let (members, next) = self.members(batches, statuses, sort, after, limit.max(1)).await?;
         let next = next.map(|after| after.to_string());
-        let ids = members.into_iter().map(|member| member.task_id).collect();
+        let ids = members.iter().map(|member| member.task_id.clone()).collect();
+        let stored = self.shown(&self.queue.tasks_by_id(ids).await?).await?;
+        let mut stored: HashMap<String, Task> =
+            stored.into_iter().map(|task| (task.id.clone(), task)).collect();
+        let shown = |row: BatchTask| {
+            let pruned = pruned_task(&row).filter(|_| sort.is_some());
+            let pruned = pruned.map(|it| Task::of(&it.task, it.summary, it.work, None));
+            let task = stored.remove(&row.task_id).or(pruned)?;
+            Some(Task { results: row.results.clone(), batch: Some(row.into()), ..task })
+        };
         Ok(Tasks {
-            tasks: self.shown(&self.queue.tasks_by_id(ids).await?).await?,
+            tasks: members.into_iter().filter_map(shown).collect(),
             next,
             warnings: Vec::new(),
         })
@@ -227,7 +235,7 @@ impl Web {
         after: u32,
         limit: u32,
     ) -> Answer<(Vec<BatchTask>, Option<u32>)> {
-        let is_ranked = sort.is_some() || batches.len() != 1;
+        let is_ranked = sort.is_some_and(|sort| !sort.is_empty()) || batches.len() != 1;
         let mut members = match batches {
             [batch] if !is_ranked => {
                 self.queue.batch_tasks(batch, statuses, after, limit + 1).await?

@@ -163,9 +163,8 @@ impl Web {
     }
 
     pub(super) async fn has_worktrees(&self, batch: &Batch) -> Answer<bool> {
-        let first = self.first_of(batch, &[]).await?;
-        // The first task may have been removed.
-        Ok(first.is_none_or(|task| task.execution_target.as_deref() == Some(TARGET)))
+        let (first, _) = self.queue.first_tasks(batch, &[], 1).await?;
+        Ok(first.iter().any(|task| task.execution_target.as_deref() == Some(TARGET)))
     }
 }
 

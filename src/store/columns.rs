@@ -5,11 +5,14 @@ use diesel::deserialize::{self, FromSql, FromSqlRow};
 use diesel::expression::AsExpression;
 #[cfg(feature = "postgres")]
 use diesel::pg::Pg;
+use diesel::result::Error::DeserializationError;
+use diesel::result::QueryResult;
 use diesel::serialize::{self, IsNull, Output, ToSql};
 use diesel::sql_types::{HasSqlType, Json};
 use diesel::sqlite::Sqlite;
 
 use crate::domain::json::Value;
+use serde::de::DeserializeOwned;
 use serde::{Serialize, Serializer};
 
 use super::engine::MultiBackend;
@@ -28,6 +31,11 @@ impl JsonText {
     /// The parsed document. Malformed text becomes a JSON string.
     pub fn value(&self) -> Value {
         json::parse(&self.0).unwrap_or_else(|_| Value::String(self.0.clone()))
+    }
+
+    /// Reads a document that only leasehold writes.
+    pub(crate) fn parse<T: DeserializeOwned>(&self) -> QueryResult<T> {
+        serde_json::from_str(&self.0).map_err(|error| DeserializationError(error.into()))
     }
 }
 

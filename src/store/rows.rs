@@ -14,12 +14,14 @@ use super::schema::{
 };
 use crate::domain::QueueTime;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
+use crate::domain::capability::BATCHES;
 use crate::domain::compat::stored_text;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::event::EventId;
 use crate::domain::grounds::Grounds;
 use crate::domain::merge::{KIND, MergeRequest};
 use crate::domain::reason::ReasonCode;
+use crate::domain::results::Cause;
 use crate::domain::status::Status;
 use crate::domain::work::facts::{Facts, TurnOutcome};
 use crate::domain::workflow::BegunStep;
@@ -161,11 +163,19 @@ impl Run {
         }
     }
 
+    /// Why it has failed or timed out, if it has.
+    pub(crate) fn cause(&self) -> Option<Cause> {
+        let detail = self.error_detail.as_deref().unwrap_or_default();
+        Cause::of(self.state()?, &self.grounds(), self.exit_code.unwrap_or(0), detail)
+    }
+
     /// The facts about its work that this row has.
     pub(crate) fn facts(&self) -> Facts {
         let has_red_base = self.state() == Some(Status::Failed)
             && matches!(self.grounds().diagnosis, Some(Diagnosis::RedBase(_)));
-        Facts { turn: self.turn_outcome(), has_red_base, ..Facts::default() }
+        let needs = self.required_capabilities.as_ref();
+        let is_of_batch = needs.is_some_and(|needs| needs.0.contains(&format!("\"{BATCHES}\"")));
+        Facts { turn: self.turn_outcome(), has_red_base, is_of_batch, ..Facts::default() }
     }
 
     pub(crate) fn declared(&self) -> Option<Declared> {

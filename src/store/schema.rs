@@ -412,6 +412,8 @@ tables! {
         repository -> Nullable<Text>,
         appended_at -> Nullable<Double>,
         notes -> Nullable<Json>,
+        rules -> Nullable<Json>,
+        last_settings -> Nullable<Json>,
     }
 
     leasehold_batch_tasks (batch_id, number) {
@@ -449,6 +451,26 @@ tables! {
         task_id -> Text,
         fields -> Json,
     }
+
+    leasehold_provenance (task_id, attempt) {
+        task_id -> Text,
+        attempt -> Integer,
+        facts -> Json,
+    }
+
+    leasehold_code (batch_id, id) {
+        batch_id -> Text,
+        id -> Text,
+        seen_at -> Double,
+        facts -> Json,
+    }
+
+    leasehold_kept_runs (batch_id, number, task_id) {
+        batch_id -> Text,
+        number -> Integer,
+        task_id -> Text,
+        facts -> Json,
+    }
 }
 
 diesel::allow_tables_to_appear_in_same_query!(leasehold_workers, workers);
@@ -461,6 +483,7 @@ diesel::allow_tables_to_appear_in_same_query!(
 diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, leasehold_lineage);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_dependencies, schedule_runs);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_results, schedule_runs);
+diesel::allow_tables_to_appear_in_same_query!(leasehold_provenance, schedule_runs);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_replies, schedule_runs);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_results, leasehold_batch_tasks);
 diesel::allow_tables_to_appear_in_same_query!(leasehold_batch_tasks, schedule_runs);

@@ -1,12 +1,15 @@
 //! Tables of results: the notes on their rows, their durations, and averages per configuration.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use indexmap::IndexSet;
-use leasehold::client::BatchTask;
+use leasehold::client::{BatchTask, Provenance};
 use leasehold::domain::json::Map;
 use leasehold::domain::words::short_id;
-use leasehold::internal::{Comparison, Configuration, Configurations, Statistic};
+use leasehold::internal::{
+    CodeSpread, Comparison, Configuration, Configurations, Statistic, pruned_task,
+};
+use leasehold::store::Run;
 use leasehold::{Error, Queue};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -27,6 +30,12 @@ pub(crate) struct Caveats {
     pub results_inferred: bool,
     /// For a rerun that has not completed, the last run of its row that did. Rankings use the results of that run.
     pub earlier: Option<EarlierRun>,
+    /// The version of the code that it ran, such as 3f9a21c or 3f9a21c+edits. Rows that ran the same code have the same one.
+    pub code: Option<String>,
+    /// What its latest attempt has started with. null before its start, for a coding agent, and if an older worker ran it.
+    pub provenance: Option<Provenance>,
+    /// Whether its task was pruned. It then has no command, settings or output.
+    pub removed: bool,
 }
 
 /// A completed run of a row that was run again.
@@ -41,6 +50,10 @@ pub(crate) struct EarlierRun {
     pub changed: Option<String>,
     /// Whether its results are inferred.
     pub results_inferred: bool,
+    /// The version of the code that it ran.
+    pub code: Option<String>,
+    /// What it has started with.
+    pub provenance: Option<Provenance>,
 }
 
 impl Caveats {
@@ -50,9 +63,33 @@ impl Caveats {
             results: run.results.clone(),
             changed: run.changed.clone(),
             results_inferred: run.is_inferred,
+            code: run.code.clone(),
+            provenance: run.provenance.clone(),
         });
-        Caveats { changed: row.changed.clone(), results_inferred: row.is_inferred, earlier }
+        Caveats {
+            changed: row.changed.clone(),
+            results_inferred: row.is_inferred,
+            earlier,
+            code: row.code.clone(),
+            provenance: row.provenance.clone(),
+            removed: row.is_removed,
+        }
     }
+}
+
+/// Whether a row belongs to a batch.
+pub(crate) fn is_placed(row: &BatchTask) -> bool {
+    row.number > 0
+}
+
+/// The tasks of these rows, in order. A pruned one gets a stand-in, and one that was removed by name is left out.
+pub(crate) async fn tasks_of(queue: &Queue, rows: &[BatchTask]) -> Result<Vec<Run>, Error> {
+    let stored = queue.tasks_by_id(rows.iter().map(|row| row.task_id.clone()).collect()).await?;
+    let mut stored: HashMap<String, Run> =
+        stored.into_iter().map(|task| (task.id.clone(), task)).collect();
+    let task_of =
+        |row: &BatchTask| stored.remove(&row.task_id).or_else(|| Some(pruned_task(row)?.task));
+    Ok(rows.iter().filter_map(task_of).collect())
 }
 
 /// The earlier run whose results a row shows.
@@ -98,6 +135,18 @@ pub(crate) async fn durations(
     Ok(usage.into_iter().filter_map(|(id, usage)| Some((id, usage.total_seconds?))).collect())
 }
 
+/// As [`durations`], also for runs that were pruned.
+pub(crate) async fn durations_of_runs(
+    queue: &Queue,
+    runs: &[&BatchTask],
+) -> Result<HashMap<String, f64>, Error> {
+    let mut seconds =
+        durations(queue, runs.iter().map(|run| run.task_id.clone()).collect()).await?;
+    let pruned = runs.iter().filter_map(|run| pruned_task(run));
+    seconds.extend(pruned.filter_map(|it| Some((it.task.id, it.summary.usage.total_seconds?))));
+    Ok(seconds)
+}
+
 /// As [`Comparison::averaged`], with the mean durations.
 pub(crate) async fn averaged(
     queue: &Queue,
@@ -109,8 +158,8 @@ pub(crate) async fn averaged(
     let ids = found.configurations.iter().flat_map(|it| it.task_ids.clone());
     let durations = durations(queue, ids.collect()).await?;
     for it in &mut found.configurations {
-        let known: Vec<f64> =
-            it.task_ids.iter().filter_map(|id| durations.get(id).copied()).collect();
+        let stored = it.task_ids.iter().filter_map(|id| durations.get(id));
+        let known: Vec<f64> = stored.chain(&it.pruned_seconds).copied().collect();
         it.seconds = (!known.is_empty()).then(|| known.iter().sum::<f64>() / known.len() as f64);
     }
     Ok(found)
@@ -125,6 +174,7 @@ pub(crate) fn parameter_names(all: &[Configuration]) -> IndexSet<&String> {
 pub(crate) fn columns_of(
     all: &[Configuration],
     has_several_batches: bool,
+    code: &CodeSpread,
 ) -> Vec<(String, Vec<Option<String>>)> {
     let mut columns = Vec::new();
     let mut add = |heading: &str, value: &dyn Fn(&Configuration) -> Option<String>| {
@@ -135,17 +185,23 @@ pub(crate) fn columns_of(
     for name in parameter_names(all) {
         add(name, &|it| it.parameters.get(name).cloned());
     }
-    add("n", &|it| match it.count == it.runs {
-        true => Some(it.count.to_string()),
-        false => Some(format!("{} of {}", it.count, it.runs)),
+    let worked = |it: &Configuration| it.count - it.diverged;
+    add("n", &|it| match worked(it) {
+        count if count == it.runs => Some(count.to_string()),
+        count => Some(format!("{count} of {}", it.runs)),
     });
     for name in all.iter().take(1).flat_map(|it| it.results.keys()) {
-        add(name, &|it| statistic_in_words(it.results.get(name)?, it.count));
+        add(name, &|it| statistic_in_words(it.results.get(name)?, worked(it)));
     }
+    let listed = |names: &[String]| (!names.is_empty()).then(|| names.join(", "));
+    add("CODE", &|it| listed(&it.code).filter(|_| code.is_mixed()));
+    let programs: HashSet<&String> = all.iter().flat_map(|it| &it.programs).collect();
+    add("PROGRAM", &|it| listed(&it.programs).filter(|_| programs.len() > 1));
     add("TIME", &|it| it.seconds.map(length));
     add("NOTE", &|it| {
         let counts = [
             (it.failed, "failed"),
+            (it.diverged, "diverged"),
             (it.unfinished, "unfinished"),
             (it.replaced, "changed and listed separately"),
             (it.runs - it.count - it.failed - it.unfinished - it.replaced, "without results"),
@@ -159,7 +215,7 @@ pub(crate) fn columns_of(
     columns
 }
 
-/// Such as `0.929 ± 0.002`, with the number of values if some of the `counted` runs have none.
+/// Such as `0.929 ± 0.002`, with the number of values if that is not the number of `counted` runs.
 fn statistic_in_words(statistic: &Statistic, counted: usize) -> Option<String> {
     let Some(mean) = statistic.mean else { return (counted > 0).then(|| "(n=0)".into()) };
     let decimals =
@@ -173,7 +229,7 @@ fn statistic_in_words(statistic: &Statistic, counted: usize) -> Option<String> {
             _ => format!("{} ± {}", significant(mean, 6), significant(std, 2)),
         },
     };
-    Some(if statistic.count < counted { format!("{text} (n={})", statistic.count) } else { text })
+    Some(if statistic.count == counted { text } else { format!("{text} (n={})", statistic.count) })
 }
 
 #[cfg(test)]

@@ -15,6 +15,7 @@
 mod branch;
 mod caveats;
 mod checkouts;
+pub(crate) mod code;
 mod commit;
 mod diff;
 mod disposable;
@@ -64,14 +65,13 @@ pub(crate) use merge::{
 pub use merge::{PUBLISHED, REBASED, USERS_REFERENCES};
 pub(crate) use open::{Request, Session, Start};
 pub(crate) use origin::has_uncommitted;
-pub(crate) use origin::{OriginError, committed_file, find_origin, project_files};
+pub(crate) use origin::{OriginError, committed_file, find_origin};
 pub use project::{Caveat, INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub use proof::faults::Fault;
 pub(crate) use proof::{Experiments, PLANTED_MESSAGE};
 pub use range::{DiffFile, PatchOptions};
 pub(crate) use relocate::has_old_paths;
-pub(crate) use review::belongs_to_tests;
 pub(crate) use shared::remove_config_lock;
 pub(crate) use space::{EXIT_NO_SPACE, is_no_space};
 pub(crate) use travel::{

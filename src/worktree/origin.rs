@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::WorktreeError;
-use super::git::{Git, fields};
+use super::git::Git;
 use super::tree::Record;
 use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
@@ -72,13 +72,6 @@ pub(crate) fn has_uncommitted(directory: &Path) -> Result<bool, WorktreeError> {
     // The project file is read from the checkout, so it needs no commit.
     let status = status.into_iter().chain(["--", ":/", ":(top,exclude,glob)**/.leasehold.toml"]);
     Git::at(directory).timeout(TIMEOUT).beginning(status, 0).map(|lines| !lines.is_empty())
-}
-
-/// The files that git tracks below a directory, and the new ones beside them. Only a warning depends on them.
-pub(crate) fn project_files(directory: &Path) -> Vec<PathBuf> {
-    let list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "--directory"];
-    let listed = Git::at(directory).timeout(TIMEOUT).run(list).unwrap_or_default();
-    fields(&listed).map(PathBuf::from).collect()
 }
 
 /// The root of the user's checkout that a directory belongs to, and the directory relative to it.

@@ -54,7 +54,7 @@ pub(super) fn is_test(path: &str) -> bool {
 }
 
 /// Whether a file is a test in any language, or data of one.
-pub(crate) fn belongs_to_tests(path: &str) -> bool {
+pub(super) fn belongs_to_tests(path: &str) -> bool {
     TEST_FILE.is_match(path) || IN_TEST_DIRECTORY.is_match(path)
 }
 

@@ -108,7 +108,7 @@ pub(crate) struct Record {
     pub(super) subdirectory: String,
     /// The git directory that all worktrees of the repository share.
     pub(super) common_dir: PathBuf,
-    pub(super) base: String,
+    pub base: String,
     pub(super) base_name: String,
     /// The branch that the work is meant for. With a base task, that is not `base_name`.
     pub(super) base_branch: String,

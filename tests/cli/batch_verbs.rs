@@ -130,7 +130,10 @@ fn a_batch_with_failures_is_waited_for_shown_reported_and_retried() {
         assert_eq!(listed[1]["id"].as_str(), retried.out.lines().next());
         assert_eq!(
             listed[1]["batch"],
-            json!({"id": id, "name": "sweep", "number": 2, "parameters": {"code": "7"}, "changed": null, "results_inferred": false, "earlier": null})
+            json!({
+                "id": id, "name": "sweep", "number": 2, "parameters": {"code": "7"}, "changed": null, "results_inferred": false,
+                "earlier": null, "code": null, "provenance": null, "removed": false,
+            })
         );
         assert_eq!(run(&cli, &["clean", "good"]).done(), "2 tasks removed\n");
         let batches = cli.json(&["list", "--batches", "--json"]);
@@ -241,7 +244,7 @@ fn exported_cells_are_no_formulas() {
     let piped = run(&cli, &["list", "odd", "--csv"]).done();
     assert_eq!(
         piped.lines().next().unwrap(),
-        "param_param_Status,param_status,status,exit_code,duration_seconds,attempts,submitted_at,started_at,ended_at,name,id,reason,changed,results_from,results_inferred,batch_id,total_seconds,cpu_seconds,peak_memory_kib"
+        "param_param_Status,param_status,status,exit_code,duration_seconds,attempts,submitted_at,started_at,ended_at,name,id,reason,changed,results_from,results_inferred,batch_id,total_seconds,cpu_seconds,peak_memory_kib,code,commit,changes,program,gpus,removed"
     );
     let mut reader = csv::Reader::from_reader(piped.as_bytes());
     let read: Vec<String> = reader.records().map(|row| row.unwrap()[0].to_owned()).collect();

@@ -226,6 +226,8 @@ fn a_bad_file_is_named_with_the_cause() {
         (b"{\n\"a\": \"caf\xe9\"}", "not valid UTF-8 at line 2"),
         (b"{\n// why\n}", "line 2 column 1; JSON has no comments"),
         (b"{\"a\": True}", "true, false and null"),
+        (b"{\"a\": NaN}", "JSON has no NaN"),
+        (b"{\"a\": -Infinity}", "JSON has no NaN"),
         ("{\"a\":\u{a0}1}".as_bytes(), "no-break"),
     ] {
         home.write("job/f.json", bytes);

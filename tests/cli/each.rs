@@ -184,7 +184,9 @@ fn a_batch_is_reported_once_and_its_key_finds_it_again() {
     assert_eq!(first.out.len(), 37);
     assert_eq!(
         first.err,
-        "leasehold: queued 3 tasks: sweep.1 to sweep.3\nleasehold: no worker is running: start one with `leasehold start`\n"
+        "leasehold: queued 3 tasks: sweep.1 to sweep.3\n\
+         leasehold: the code of these rows is not recorded, since this directory has no git commit\n\
+         leasehold: no worker is running: start one with `leasehold start`\n"
     );
     let again = home.ok(add);
     assert_eq!(again.out, first.out);

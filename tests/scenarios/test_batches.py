@@ -90,7 +90,7 @@ class Batches(Scenario):
                     self.assertRegex(str(refused), "task 2: .*operator")
 
     def test_the_tool_has_the_fields_of_the_route(self) -> None:
-        own = {"each", "max_parallel", "stagger", "halt_after", "append", "append_by", "in_order"}
+        own = {"each", "max_parallel", "stagger", "halt_after", "append", "append_by", "in_order", "by_value"}
         fields = self.http.fields("post", "/tasks") | own
         self.assertEqual(self.http.fields("post", "/batches"), fields)
         self.assertEqual(self.drivers["mcp"].tools()["submit_batch"], fields)

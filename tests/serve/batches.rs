@@ -5,6 +5,8 @@ use testkit::bench::{on_engines, on_sqlite};
 use testkit::replay::program;
 
 use crate::serve::client::{Answer, Server};
+use crate::worker::support::done;
+use crate::worker::sweeps::{head, repository};
 
 fn post(server: &Server, path: &str, body: impl ToString) -> Answer {
     server.ask("POST", &format!("/api/v1{path}"), &body.to_string())
@@ -47,7 +49,8 @@ fn a_grid_keeps_its_order_and_its_values_stay_text() {
         assert_eq!(names(&second), ["grid.4", "grid.5", "grid.6"]);
         assert_eq!(second["next"], Value::Null);
         let place = json!({ "id": batch["id"], "name": "grid", "number": 4, "parameters": { "z": "007", "a": "0.10" },
-            "changed": null, "results_inferred": false, "earlier": null });
+            "changed": null, "results_inferred": false, "earlier": null, "code": null, "removed": false,
+            "provenance": { "commit": null, "changes": null, "program": done(bench, "which printf").trim(), "gpus": [] } });
         assert_eq!(second["tasks"][0]["batch"], place);
         assert_eq!(server.get("/tasks/grid.4")["batch"], place);
         assert_eq!(server.get("/tasks/last")["batch"], Value::Null);
@@ -253,6 +256,50 @@ fn a_batch_is_steered_and_ranked() {
             "{page}"
         );
         assert!(page.find(">s.3<") < page.find(">s.1<"), "{page}");
+    });
+}
+
+#[test]
+fn a_sweep_over_http_keeps_its_versions_apart_and_its_results_after_a_prune() {
+    on_sqlite(|bench| {
+        let server = Server::start(bench, &[]);
+        repository(bench);
+        let append = |seeds: Value| {
+            let script = r#"echo "{\"epochs\": 5, \"acc\": $(cat factor)}" # {seed} {code}"#;
+            let each = json!({ "seed": seeds, "code": ["=1"] });
+            let batch = json!({ "name": "s", "command": ["sh", "-c", script], "cwd": bench.file(""),
+                "each": each, "append": true, "by_value": true, "max_parallel": 2.0 });
+            let added = post(&server, "/batches", batch).json()["affected"].take();
+            assert_eq!((added, &server.ended("s")["status"]), (json!(1), &json!("completed")));
+        };
+        append(json!([1]));
+        done(bench, "echo 2 >factor");
+        append(json!(["1.0", 2]));
+        done(bench, "lh prune");
+
+        let versions = [head(bench), head(bench) + "+edits"];
+        let mixed = server.get("/batches/s/results?over=seed");
+        assert_eq!(mixed["configurations"][0]["code"], json!(versions));
+        assert_eq!(server.get("/batches/s/results?over=seed&by_code=true")["total"], 2);
+        assert_eq!(names(&server.get("/batches/s/tasks")), [""; 0]);
+        assert_eq!(names(&server.get("/batches/s/tasks?sort=")), ["s.1", "s.2"]);
+
+        let path = format!("/batches/{}", server.get("/batches/s")["id"].as_str().unwrap());
+        let page = server.ask("GET", &path, "").body;
+        let link = format!("{path}/results.csv");
+        for part in [&link, &versions[1], "aria-label=\"acc by seed", "class=\"hollow\""] {
+            assert!(page.contains(part), "{part}: {page}");
+        }
+        let rows = server.ask("GET", &format!("{link}?sort=-acc"), "");
+        assert_eq!(rows.header("content-disposition"), Some("attachment; filename=\"s.csv\""));
+        let lines = Vec::from_iter(rows.body.lines());
+        assert!(
+            lines[0].starts_with("code,seed,") && lines[0].contains(",task_code,"),
+            "{lines:?}"
+        );
+        assert!(lines[1].starts_with("'=1,2,5,2,completed"), "{lines:?}");
+        assert_eq!(server.ask("GET", &format!("{link}?over=seed"), "").body.lines().count(), 3);
+        assert_eq!(server.ask_with("GET", &link, "", "").status, 401);
     });
 }
 

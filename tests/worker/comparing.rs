@@ -2,35 +2,16 @@
 
 use std::fs;
 
-use serde_json::{Value, json};
+use serde_json::json;
 use testkit::bench::{Bench, on_engines, on_sqlite};
 
+use super::sweeps::{cells, drain, json_of};
 use crate::worker::support::{assert_says, done};
 
 /// Reports its first argument as acc, unless that is `fail` or the file `broken` exists.
 fn write_script(bench: &Bench) {
     let script = r#"[ "$1" != fail ] && [ ! -e broken ] && echo "{\"acc\": $1}""#;
     fs::write(bench.file("t.sh"), script).unwrap();
-}
-
-fn drain(bench: &Bench) {
-    bench.work(&["--until-empty", "-j", "2"]);
-}
-
-fn json_of(bench: &Bench, line: &str) -> Value {
-    serde_json::from_str(&done(bench, &format!("{line} --json"))).unwrap()
-}
-
-/// The cells of a CSV export under these headings, with a line for each row.
-fn cells(bench: &Bench, line: &str, headings: &str) -> String {
-    let text = done(bench, &format!("{line} --csv"));
-    let mut reader = csv::Reader::from_reader(text.as_bytes());
-    let all = reader.headers().unwrap().clone();
-    let position = |heading| all.iter().position(|it| it == heading).expect(&text);
-    let row = |row: csv::StringRecord| {
-        headings.split(',').map(|heading| &row[position(heading)]).collect::<Vec<_>>().join(",")
-    };
-    reader.records().map(|record| row(record.unwrap()) + "\n").collect()
 }
 
 #[test]
@@ -124,25 +105,32 @@ fn a_rerun_that_does_not_complete_leaves_the_result_in_the_ranking() {
 }
 
 #[test]
-fn averages_count_the_runs_that_have_no_value() {
+fn a_configuration_that_failed_or_diverged_ranks_below_those_that_worked() {
     on_sqlite(|bench| {
         write_script(bench);
         let rows = "lr,seed,v\na,1,1\na,2,2\na,3,3\nb,1,5\nb,2,NaN\nb,3,fail\nc,1,fail\n";
-        fs::write(bench.file("runs.csv"), rows).unwrap();
+        let others = "d,1,9\nd,2,Infinity\ne,1,7\ne,2,null\n";
+        fs::write(bench.file("runs.csv"), [rows, others].concat()).unwrap();
         done(bench, "lh add --name s --each runs.csv -- sh t.sh {v} {lr} {seed}");
         drain(bench);
         let list = "lh list s --over seed,v --sort=-acc";
         assert_eq!(
-            cells(bench, list, "lr,acc_mean,acc_std,acc_n,n,runs,failed"),
-            "b,5,,1,2,3,1\na,2,1,3,3,3,0\nc,,,0,0,1,1\n"
+            cells(bench, list, "lr,acc_mean,acc_std,acc_n,n,runs,failed,diverged"),
+            "a,2,1,3,3,3,0,0\nd,9,,1,2,2,0,1\ne,7,,1,1,2,0,0\nb,5,,1,2,3,1,1\nc,,,0,0,1,1,0\n"
         );
-        let table = done(bench, &format!("{list} -n 2"));
-        for part in ["2 of 3", "5 (n=1)", "1 failed", "2.00 ± 1.00", "and 1 more"] {
+        let table = done(bench, &format!("{list} -n 4"));
+        for part in ["1 of 3", "1 failed; 1 diverged", "2.00 ± 1.00", "and 1 more"] {
             assert!(table.contains(part), "{table}");
         }
         assert_eq!(
-            json_of(bench, list)[1]["results"]["acc"],
+            json_of(bench, list)[0]["results"]["acc"],
             json!({ "mean": 2.0, "std": 1.0, "count": 3 })
+        );
+        done(bench, "lh remove s --where acc=inf");
+        assert_eq!(
+            cells(bench, &format!("{list} -n 1"), "lr"),
+            "a\n",
+            "removing the evidence changes nothing"
         );
         assert_says(bench, "lh list s --over sed", 1, "its parameters are lr, seed, v");
         assert_says(bench, "lh list s --over seed --sort seed", 1, "it has lr, v, acc");
@@ -234,39 +222,6 @@ fn an_inferred_result_never_stands_in_for_a_metric() {
         ));
         assert_eq!(ranking(), expected);
         assert_eq!(json_of(bench, "lh show s.2")["results"], json!({}));
-    });
-}
-
-#[test]
-fn an_append_names_the_code_that_was_edited_after_earlier_rows_had_run() {
-    on_engines(|bench| {
-        let append = |seed: u32| {
-            let add = format!("lh add --name s --append --each seed=1..{seed}");
-            done(bench, &format!("{add} -- sh ./t.sh {{seed}} --config=a.yaml --out o.csv 2>&1"))
-        };
-        write_script(bench);
-        done(bench, "mkdir src tests out; touch src/model.py tests/t.py notes.md a.yaml b.yaml");
-        done(bench, "git init -q; git add src tests notes.md b.yaml");
-        append(1);
-        done(bench, "touch t.sh");
-        assert!(!append(2).contains("changed"), "no row has run");
-        drain(bench);
-        // The clock of file times lags by a tick.
-        done(bench, "sleep 0.05; touch notes.md b.yaml o.csv out/copy.py tests/t.py a.test.mjs");
-        done(bench, "touch tests/runtests.jl tests/fit.R; git add tests");
-        assert!(!append(3).contains("changed"), "the command uses none of these");
-        done(bench, "sleep 0.05; touch t.sh src/model.py a.yaml");
-        let said = append(4);
-        assert!(said.contains("a.yaml, src/model.py, t.sh changed after earlier rows"), "{said}");
-        assert!(!append(5).contains("changed"), "an edit is named once");
-        done(bench, "sleep 0.05; touch src/new.mjs src/new.R");
-        assert!(append(6).contains("src/new.R, src/new.mjs changed"));
-        // Outside the repository, this begins another batch.
-        done(bench, "rm -r .git");
-        append(1);
-        drain(bench);
-        done(bench, "sleep 0.05; touch helper.py");
-        assert!(append(2).contains("helper.py changed"));
     });
 }
 

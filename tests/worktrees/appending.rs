@@ -51,11 +51,11 @@ fn rows_are_remembered_for_a_year_after_their_tasks_and_new_ones_start_from_toda
 #[test]
 fn another_template_or_other_columns_are_refused_unless_one_column_names_the_row() {
     in_repo(|repo| {
-        repo.sh(r"printf 'id,v\n1,a\n' >1.csv; printf 'v,id\na,1\nb,2\n' >2.csv; printf 'id,v,w\n1,z,0\n3,c,0\n' >3.csv; echo '- [x] a' >4.md");
+        repo.sh(r"printf 'id,v\n1,a\n' >1.csv; printf 'v,id\na,1\nb,2\n' >2.csv; printf 'id,v,w\n1,z,0\n3,c,0\n' >3.csv; printf 'v\nd\n' >5.csv; echo '- [x] a' >4.md");
         repo.run(&append("1.csv", &["echo {v}"]));
         assert_has(repo.says(1, &append("2.csv", &["echo {id}"])), "b was queued as `echo {v}`");
         assert_has(repo.says(0, &append("2.csv", &["echo {v}"])), "1 added as b.2");
-        assert_has(repo.says(1, &append("3.csv", &["echo {v}"])), "--append-by");
+        assert_has(repo.says(1, &append("5.csv", &["echo {v}"])), "--append-by");
         assert_has(
             repo.says(0, &append("3.csv", &["--append-by", "id", "echo {v}"])),
             "1 added as b.3",

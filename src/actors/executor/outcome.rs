@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 
 use crate::actors::services::patience::{PAUSES, wait};
 use crate::domain::json::Map;
-use crate::domain::results::TaskResults;
 use crate::environment::cleanup;
 use metrics::counter;
 use tracing::{debug, info, warn};
@@ -32,8 +31,8 @@ use crate::launch::{LI_NOT_FOUND, failure};
 use crate::off_thread::off_thread;
 use crate::runner::script::needs_runner;
 use crate::store::ops::{
-    AgentReport, AttemptEnd, Finish, FinishWith, LastOutput, Loss, Outcome, Sequel, StoredSettings,
-    StoredTask, find_settings, find_task, is_stored,
+    AttemptEnd, Finish, FinishWith, Loss, Outcome, StoreProvenance, StoredSettings, StoredTask,
+    find_settings, find_task, is_stored,
 };
 use crate::store::{Evidence, Lane, StoreError};
 
@@ -75,7 +74,7 @@ pub(crate) async fn read_idle_timeout(services: &Services, task_id: &str) -> Opt
 }
 
 /// What may need cleaning up or collecting when a task ends. If its settings were not read, all of it is assumed.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub(crate) struct Belongings {
     pub worktree: bool,
     pub snapshot: bool,
@@ -86,6 +85,8 @@ pub(crate) struct Belongings {
     traits: Option<Traits>,
     /// When this worker started the attempt.
     begun: Option<Instant>,
+    /// Present while it is not stored.
+    pub provenance: Option<StoreProvenance>,
 }
 
 impl Belongings {
@@ -97,6 +98,7 @@ impl Belongings {
         results: Sources::Settings,
         traits: None,
         begun: None,
+        provenance: None,
     };
 
     pub fn of(settings: &TaskSettings, traits: Option<Traits>) -> Belongings {
@@ -108,6 +110,7 @@ impl Belongings {
             results: Sources::of(settings),
             traits,
             begun: Some(Instant::now()),
+            provenance: None,
         }
     }
 }
@@ -258,8 +261,11 @@ async fn conclude(
         transition_id: services.ids.transition_id(),
     };
     let ended_at = exit_record::earlier_end(record.as_deref(), finish.at);
-    let status = store(services, finish, ended_at, report, last_output, &sequel, results).await;
-    if sequel.is_some() {
+    let has_sequel = sequel.is_some();
+    let provenance = belongings.provenance;
+    let write = FinishWith { finish, ended_at, report, last_output, sequel, results, provenance };
+    let status = store(services, write).await;
+    if has_sequel {
         services.due.wake();
     }
     if belongings.snapshot && status.is_some_and(Status::is_terminal) {
@@ -279,33 +285,17 @@ async fn findings(services: &Services, task_id: &str) -> Findings {
 
 /// A finished result is kept for as long as it takes: a busy, full or unreachable store is asked again. If an answer was
 /// lost, the id of the transition tells whether the outcome is stored.
-async fn store(
-    services: &Services,
-    mut finish: Finish,
-    ended_at: Option<f64>,
-    mut report: Option<AgentReport>,
-    mut last_output: Option<LastOutput>,
-    sequel: &Option<Box<Sequel>>,
-    mut results: Option<TaskResults>,
-) -> Option<Status> {
-    let attempt = &finish.attempt.clone();
+async fn store(services: &Services, mut write: FinishWith) -> Option<Status> {
+    let attempt = &write.finish.attempt.clone();
     let (mut pause, mut tries, mut refusals) = (PAUSES.0, 0, 0);
     let status = loop {
-        let sequel = sequel.clone().filter(|_| refusals <= MOST_REFUSALS);
-        let write = FinishWith(
-            finish.clone(),
-            report.clone(),
-            last_output.clone(),
-            sequel,
-            results.clone(),
-            ended_at,
-        );
-        match services.writer.write_grouped(write, Lane::First).await {
+        write.sequel.take_if(|_| refusals > MOST_REFUSALS);
+        match services.writer.write_grouped(write.clone(), Lane::First).await {
             Ok(Some(status)) => {
                 info!(%status, "ended");
                 break status;
             }
-            Ok(None) => match stored_before(services, &finish).await {
+            Ok(None) => match stored_before(services, &write.finish).await {
                 Ok(Some(status)) => break status,
                 Ok(None) => {
                     warn!("conflict: the lease was lost, the result is dropped");
@@ -317,17 +307,19 @@ async fn store(
                 warn!(%error, "cannot store the outcome yet");
                 if matches!(error, StoreError::Sql { .. } | StoreError::Busy { .. }) {
                     // It may be the cause, and only followers miss it.
-                    last_output = None;
+                    write.last_output = None;
                 }
                 refusals += u32::from(matches!(error, StoreError::Sql { .. }));
-                if let Outcome::Ended(ending) = &mut finish.outcome
+                if let Outcome::Ended(ending) = &mut write.finish.outcome
                     && (error.is_rule_broken() || refusals == MOST_REFUSALS)
                 {
                     warn!("storing the outcome without the task's output");
                     ending.reason.summary = "the store rejected this task's output".into();
                     ending.reason.set_grounds(&Grounds::default());
                     ending.error_detail = None;
-                    (report, results) = (None, None);
+                    write.report = None;
+                    write.results = None;
+                    write.provenance = None;
                 }
                 if tries == 0 {
                     let (launcher, waits) = (Arc::clone(&services.launcher), attempt.clone());

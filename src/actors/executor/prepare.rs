@@ -9,12 +9,13 @@ use tracing::info;
 use super::agent::{brief, brief_command};
 use super::outcome::parts_of;
 use super::studio::{begin_invocation, link_invocation};
-use super::{bounds, host, worktrees};
+use super::{bounds, host, provenance, worktrees};
 use crate::actors::services::patience::until_answered;
 use crate::actors::state::State;
 use crate::domain::health::family_of;
 use crate::domain::limit;
 use crate::domain::obstacles::Traits;
+use crate::domain::results::Provenance;
 use crate::domain::run::{ClaimedTask, QueuedTask};
 use crate::domain::settings::TaskSettings;
 use crate::execution::{LaunchFailure, TaskStart};
@@ -71,11 +72,12 @@ pub(super) async fn resolve(
 }
 
 /// Checks that the task may start here, and sets up its worktree, its briefing and its row in Studio.
+/// The task of a batch also gets its provenance.
 pub(super) async fn set_up(
     state: Rc<State>,
     Resolved { task, mut settings, stdin, locks, .. }: Resolved,
     grace: Duration,
-) -> Result<TaskStart, LaunchFailure> {
+) -> Result<(TaskStart, Option<Provenance>), LaunchFailure> {
     let services = &state.services;
     let check = settings.contract.as_ref().and_then(|contract| contract.check.as_ref());
     if let Some(check) = check.filter(|_| !settings.permitted)
@@ -108,5 +110,7 @@ pub(super) async fn set_up(
         }
         None => begin_invocation(&state, &task).await,
     };
-    Ok(TaskStart { task, settings, stdin, grace, locks, invocation, briefing, worktree })
+    let start = TaskStart { task, settings, stdin, grace, locks, invocation, briefing, worktree };
+    let provenance = Box::pin(provenance::gather(&state, &start)).await?;
+    Ok((start, provenance))
 }

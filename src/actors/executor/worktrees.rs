@@ -160,7 +160,15 @@ pub(crate) async fn open(
     store(services, &mut tree, None).await;
     let submitted_in = settings.cwd.replace(tree.directory().to_string_lossy().into_owned());
     let news = tree.record.news.take();
-    Ok(Some(TaskTree { is_reused: tree.is_ready(), path: tree.path, submitted_in, checks, news }))
+    Ok(Some(TaskTree {
+        is_reused: tree.is_ready(),
+        repository: tree.record.repository,
+        base: tree.record.base,
+        path: tree.path,
+        submitted_in,
+        checks,
+        news,
+    }))
 }
 
 /// The code that a turn takes in before it starts. A repair has its own merge.

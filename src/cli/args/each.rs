@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use leasehold::client::NewBatch;
 use leasehold::domain::notation;
-use leasehold::internal::Sort;
+use leasehold::internal::{Sort, Unrecorded, unrecorded_code, with_row_files};
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use leasehold::{NewTask, Spec};
 
@@ -19,7 +19,7 @@ use super::worktree::stacked;
 use crate::cli::input::rows::{MAX_COLUMNS, at_least};
 use crate::cli::input::source::Source;
 use crate::cli::output::failure::{self, Failure};
-use crate::cli::output::once::Said;
+use crate::cli::output::once::{Fact, Said};
 
 const HEADING: &str = "Batches";
 /// Combining them takes quadratic time.
@@ -41,9 +41,15 @@ pub(crate) struct BatchOptions {
     /// after `prune`. Bullets, ticks and spacing of a Markdown item do not count. Failed and discarded rows are not queued again.
     #[arg(long, requires = "name", conflicts_with = "key", help_heading = HEADING)]
     append: bool,
-    /// As --append, but a row is known by this column alone
+    /// As --append, but a row is known by these columns alone, such as id or lr,seed
     #[arg(long, value_name = "COLUMN", requires = "name", conflicts_with = "key", help_heading = HEADING)]
     pub(crate) append_by: Option<String>,
+    /// Compare numbers, booleans and dates by value, so that 1e-3 is 0.001
+    ///
+    /// Use it if pandas or a spreadsheet saves your table. The batch remembers it for --append and for `list --over`. Commands still
+    /// get each value as it is written.
+    #[arg(long, help_heading = HEADING)]
+    pub(crate) by_value: bool,
     /// Start each task when the one before is merged
     ///
     /// Implies --stack. With --append, the order is that of today's rows. While a task needs you, the later ones wait.
@@ -93,6 +99,7 @@ impl BatchOptions {
             (_, Some(_)) => ("--halt-after", "to retry one task, use --max-failures"),
             _ if self.stagger.is_some() => ("--stagger", "to delay one task, use --after"),
             _ if self.in_order => ("--in-order", "to order two tasks, use --stack --after-task"),
+            _ if self.by_value => ("--by-value", "to queue one task only once, use --key"),
             _ if self.appends() => ("--append", "to queue one task only once, use --key"),
             _ => return Ok(()),
         };
@@ -161,11 +168,17 @@ impl BatchOptions {
 
     fn limited(&self, batch: NewBatch) -> NewBatch {
         let batch = if self.in_order { batch.in_order() } else { batch };
+        let batch = if self.by_value { batch.by_value() } else { batch };
+        let batch = with_row_files(batch, &self.files());
         batch.max_parallel(self.max_parallel).halt_after(self.halt_after).stagger(self.stagger)
     }
 
-    /// Gives the advice that depends on how many tasks of the batch start together.
+    /// Gives advice on a new batch.
     pub(crate) fn advise(&self, batch: &NewBatch, said: &Said) {
+        if !self.dry_run {
+            say_if_unrecorded(batch, said);
+        }
+        // The rest concerns tasks that start together.
         if self.max_parallel == Some(1) || self.in_order {
             return;
         }
@@ -185,5 +198,25 @@ impl BatchOptions {
                 "--delay postpones the whole batch, whose tasks then start together; --stagger spaces them out",
             );
         }
+    }
+}
+
+fn say_if_unrecorded(batch: &NewBatch, said: &Said) {
+    match unrecorded_code(batch) {
+        Some(Unrecorded::NoRepository) if said.is_news(Fact::CodeNotRecorded) => {
+            failure::say(
+                "the code of these rows is not recorded, since this directory has no git commit",
+            );
+        }
+        // These rows get a commit that does not have what they run, so it is said each time.
+        Some(Unrecorded::Untracked(file)) => {
+            failure::warn(&format!(
+                "edits to {file} are not recorded with the results until you `git add` it"
+            ));
+        }
+        Some(Unrecorded::OutsideWorktree(file)) => failure::warn(&format!(
+            "{file} is in your checkout, so the worktree does not pin it; give a relative path"
+        )),
+        Some(Unrecorded::NoRepository) | None => {}
     }
 }

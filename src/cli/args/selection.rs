@@ -7,6 +7,7 @@ use clap::builder::NonEmptyStringValueParser;
 use leasehold::client::{LeftOut, Selection, TaskRef};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
+use leasehold::internal::{Condition, meeting};
 use leasehold::types::{Batch, SubmitterFilter};
 use leasehold::{Error, Queue};
 
@@ -59,6 +60,27 @@ impl SubmitterOption {
         let mut batches = tasks::batches(&theirs, words).await?;
         batches.retain(|batch| filter.matches(batch.submitter.as_deref()));
         Ok(batches)
+    }
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct WhereOption {
+    /// Only matching rows of a batch, such as lr=0.5
+    ///
+    /// It takes a parameter, a result, code or cause, then one of = != < <= > >=, and then a value, as in 'acc<0.6' or cause=memory.
+    /// = and != take several values with commas.
+    /// The causes are memory, timeout, check, start, signal and error. Can be repeated, and then all must hold.
+    #[arg(long = "where", value_name = "CONDITION", requires = "tasks")]
+    pub(crate) conditions: Vec<Condition>,
+}
+
+impl WhereOption {
+    pub(crate) fn is_given(&self) -> bool {
+        !self.conditions.is_empty()
+    }
+
+    pub(crate) fn narrow(&self, tasks: Selection) -> Selection {
+        meeting(tasks, &self.conditions)
     }
 }
 

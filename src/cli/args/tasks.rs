@@ -3,6 +3,7 @@
 use leasehold::client::Found;
 use leasehold::domain::describe::quoted;
 use leasehold::domain::nearest::nearest;
+use leasehold::internal::{pruned_rows, pruned_task};
 use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
@@ -51,6 +52,21 @@ pub(crate) async fn batches(queue: &Queue, words: &[String]) -> Result<Vec<Batch
 
 /// The error for a word that names no task, with a suggestion.
 pub(crate) async fn missing(queue: &Queue, word: &str) -> Failure {
+    if let Ok([row]) = pruned_rows(queue, word).await.as_deref() {
+        let task = quoted(word);
+        let batch = quoted(&row.batch);
+        let advice = match pruned_task(row) {
+            Some(_) => format!(
+                "`leasehold list {batch} --results` has its results, and `leasehold diff {task} --code` its code"
+            ),
+            None => {
+                format!("`leasehold remove {task} --forget` lets an append queue its row again")
+            }
+        };
+        return Failure::Refused(format!(
+            "no task matches {word:?}, since it was removed: {advice}"
+        ));
+    }
     let names = queue.newest_names(SUGGESTED).await.unwrap_or_default();
     let hint = match nearest(word, names.iter().map(String::as_str)) {
         Some(name) if name == word => {

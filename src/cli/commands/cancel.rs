@@ -13,7 +13,7 @@ use super::list;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::operator::operator;
 use crate::cli::args::selection;
-use crate::cli::args::selection::SubmitterOption;
+use crate::cli::args::selection::{SubmitterOption, WhereOption};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -24,6 +24,7 @@ const EXAMPLES: &str = "\
 Examples:
   leasehold cancel train
   leasehold cancel sweep 'plot-*'
+  leasehold cancel sweep --where lr=0.1
   leasehold cancel --mine --status queued";
 
 /// Cancel tasks
@@ -44,6 +45,8 @@ pub(crate) struct Cancel {
     #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true)]
     statuses: Vec<Status>,
     #[command(flatten)]
+    rows: WhereOption,
+    #[command(flatten)]
     submitter: SubmitterOption,
     #[command(flatten)]
     locks: LockOption,
@@ -60,6 +63,7 @@ impl Cancel {
         let tracker = Tracker::of_change("cancelling", "cancelled");
         let batches = self.submitter.batches(&queue, &self.tasks).await?;
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), &queue);
+        let tasks = self.rows.narrow(tasks);
         selection::warn_of_names(&queue, &tasks).await;
         let mut ended = Vec::new();
         for batch in batches.iter().filter(|_| self.statuses.is_empty()) {

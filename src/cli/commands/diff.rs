@@ -1,5 +1,6 @@
 //! `leasehold diff`.
 
+mod code;
 mod merged;
 
 use leasehold::Config;
@@ -11,7 +12,7 @@ use leasehold::internal::{MERGED_PREFIX, abridged, last_turn, mark_reviewed};
 use unicode_width::UnicodeWidthStr;
 
 use super::wait::branches::{import_branches, say_import};
-use crate::cli::args::store::StoreOption;
+use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::tasks;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
@@ -67,6 +68,11 @@ pub(crate) struct Diff {
     /// Mark the current version as reviewed, instead of showing it
     #[arg(long, conflicts_with_all = ["merged", "stat", "name_only", "json", "last_turn"])]
     mark_reviewed: bool,
+    /// Show the uncommitted changes that a row of a batch ran with
+    ///
+    /// It also works after a prune. Standard error gets the command that checks this code out.
+    #[arg(long, conflicts_with_all = ["merged", "description", "verify", "last_turn", "mark_reviewed", "stat", "name_only", "json"])]
+    code: bool,
     /// Show the number of changed lines in each file
     #[arg(long, conflicts_with = "name_only")]
     stat: bool,
@@ -81,6 +87,8 @@ pub(crate) struct Diff {
     /// Print the first 2000 lines instead of starting git's pager
     #[arg(long)]
     no_pager: bool,
+    #[command(flatten)]
+    state: StateOption,
 }
 
 /// A diff to print.
@@ -104,6 +112,9 @@ impl Diff {
             false => (out::is_terminal() && !self.json).then_some(MAX_SHOWN_BYTES),
         };
         let word = self.task.as_deref().unwrap_or_default();
+        if self.code {
+            return code::print(&queue, word, &self.state, pager.as_ref()).await;
+        }
         let is_branch = word.starts_with(MERGED_PREFIX) && !self.last_turn && !self.mark_reviewed;
         let is_merged = self.merged || self.description || self.verify;
         if is_merged || is_branch && queue.find(word).await.is_err() {
@@ -187,7 +198,10 @@ impl Diff {
 fn refusal(task: &str, why: &NoDiff) -> Failure {
     let task = quoted(task);
     let advice = match why {
-        NoDiff::NoWorktree => "tasks get one with --worktree".into(),
+        NoDiff::NoWorktree => {
+            "tasks get one with --worktree; for the code that a row of a batch ran, add --code"
+                .into()
+        }
         NoDiff::NotStarted => format!("see `leasehold why {task}`"),
         _ => format!("see `leasehold show {task}`"),
     };

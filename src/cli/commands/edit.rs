@@ -9,13 +9,13 @@ use leasehold::domain::words::plural;
 use leasehold::environment::Snapshot;
 use leasehold::internal::{AccountMove, set_use_reserve};
 use leasehold::types::Batch;
-use leasehold::{Config, Draft, NewTask, Patch, Queue};
+use leasehold::{Config, Draft, NewTask, Patch, Queue, Selection};
 
 use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::editor::{self, Changes};
 use crate::cli::args::quota::UseReserve;
-use crate::cli::args::selection::{self, SubmitterOption};
+use crate::cli::args::selection::{self, SubmitterOption, WhereOption};
 use crate::cli::args::settings::{variables, warn_if_shared};
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::shell;
@@ -49,9 +49,11 @@ pub(crate) struct Edit {
     #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true)]
     statuses: Vec<Status>,
     #[command(flatten)]
+    rows: WhereOption,
+    #[command(flatten)]
     submitter: SubmitterOption,
     /// Run at most N tasks of the batch at once. Running tasks continue
-    #[arg(long, value_name = "N", value_parser = each::count)]
+    #[arg(long, value_name = "N", value_parser = each::count, conflicts_with = "conditions")]
     max_parallel: Option<u32>,
     /// Replace the saved environment with that of this shell
     #[arg(long)]
@@ -103,6 +105,10 @@ impl Edit {
         Ok(code)
     }
 
+    fn selection(&self, queue: &Queue) -> Selection {
+        self.rows.narrow(self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue))
+    }
+
     async fn change(&self, queue: &Queue, patch: Option<Patch>) -> Result<ExitCode, Failure> {
         let mut snapshots = Vec::new();
         let tracker = Tracker::of_change("changing", "changed");
@@ -147,7 +153,7 @@ impl Edit {
         caller.extend(given.into_iter().map(|(name, value)| (name.into(), value.into())));
         let change = AccountMove::new(queue, account, caller);
 
-        let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
+        let tasks = self.selection(queue);
         let selected = selection::explained(queue, queue.select(&tasks).await).await?;
         if let Some(run) = selected.iter().find(|run| !run.has_ended()) {
             let task = queue.stored_task(run).await?;
@@ -207,7 +213,7 @@ impl Edit {
             }
             Ok(())
         };
-        let tasks = self.submitter.narrow(selection::of(&self.tasks, &self.statuses), queue);
+        let tasks = self.selection(queue);
         match queue.update_many_with(&tasks, patch, finish).await {
             Ok(report) => Ok(report),
             Err(Stop::Check(failure)) => Err(failure),
@@ -220,7 +226,7 @@ impl Edit {
             let words = "the editor opens one task, not a batch or several: give options such as --timeout 4h, or a command after --";
             Err(Failure::WrongWord(words.into()))
         };
-        let [word] = &self.tasks[..] else { return only_one() };
+        let ([word], false) = (&self.tasks[..], self.rows.is_given()) else { return only_one() };
         let task = match tasks::lookup(queue, word).await {
             Ok(Found::Task(task)) => task,
             Err(failure) if !word.contains(['*', '?', '[']) => return Err(failure),

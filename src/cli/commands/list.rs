@@ -2,7 +2,6 @@
 
 mod batches;
 mod configurations;
-mod export;
 mod results;
 
 use std::collections::{HashMap, HashSet};
@@ -15,24 +14,27 @@ use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
-use leasehold::internal::{Comparison, Sort, abridged, is_piece_of_work, one_per_work};
+use leasehold::internal::{
+    Comparison, Sort, abridged, code_spread, is_piece_of_work, one_per_work, pruned_task,
+};
 use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 
 use crate::cli::args::locks::LockOption;
-use crate::cli::args::selection::{self, SubmitterOption};
+use crate::cli::args::selection::{self, SubmitterOption, WhereOption};
 use crate::cli::args::settings::host_name;
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::output::batch::PlaceJson;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text::{self, Column};
-use crate::cli::output::{cost, out};
-use crate::view::comparison::change_in_words;
+use crate::cli::output::{cost, out, spreadsheet};
+use crate::view::comparison::{change_in_words, is_placed, tasks_of};
 use crate::view::reasons::reasons;
 use crate::view::results::Reported;
 use crate::view::tasks::{INTERRUPTED, Labels, attention_of, purpose_of};
 use crate::view::work::{note_of, status_of};
 use crate::view::worktrees::{left_by, worktrees_of};
+use crate::view::{code, export};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -40,6 +42,7 @@ Examples:
   leasehold list sweep --status failed
   leasehold list sweep --results --sort=-acc -n 5
   leasehold list sweep --over seed --sort=-acc
+  leasehold list sweep --where 'acc<0.6'
   leasehold list 'sweep*' --results --csv > results.csv
   leasehold list --group waiting";
 
@@ -62,7 +65,7 @@ pub(crate) struct List {
     ///
     /// ended, failed and attention cover the last 24 hours. failed includes timed-out tasks and leaves out retried ones.
     /// attention also takes a batch.
-    #[arg(long, value_name = "GROUP", value_parser = group(), conflicts_with = "statuses")]
+    #[arg(long, value_name = "GROUP", value_parser = group(), conflicts_with_all = ["statuses", "conditions"])]
     group: Option<TaskGroup>,
     /// Show the results of batches beside their parameters
     ///
@@ -85,7 +88,7 @@ pub(crate) struct List {
     /// Average over these parameters, such as seed
     ///
     /// Each row is then a configuration, with the mean, the sample standard deviation and the number of its runs. --sort and
-    /// --limit apply to those rows.
+    /// --limit apply to those rows. One with a run that has failed or diverged ranks below the others.
     #[arg(
         long,
         value_name = "NAME",
@@ -94,6 +97,18 @@ pub(crate) struct List {
         conflicts_with = "group"
     )]
     over: Vec<String>,
+    /// Average each version of the code separately
+    ///
+    /// This is the default for the table, but not for --json and --csv. --by-code=false turns it off.
+    #[arg(long, value_name = "BOOL", requires = "over", num_args = 0..=1, require_equals = true, default_missing_value = "true", hide_possible_values = true)]
+    by_code: Option<bool>,
+    /// Compare parameters by value, so that 1e-3 is 0.001
+    ///
+    /// A batch that was queued with --by-value does not need it here.
+    #[arg(long, requires = "tasks", conflicts_with = "group")]
+    by_value: bool,
+    #[command(flatten)]
+    rows: WhereOption,
     /// Search the logs of ended tasks for a result
     ///
     /// The value is the first group of the last match, as with `add --metric`. It is not stored. Can be repeated.
@@ -109,7 +124,7 @@ pub(crate) struct List {
     /// Only tasks of this host
     ///
     /// These are the tasks that run or last ran there, and those that wait for it with --host.
-    #[arg(long, value_name = "NAME", value_parser = host_name, conflicts_with_all = ["results", "sort", "over", "metrics", "batches", "cost"])]
+    #[arg(long, value_name = "NAME", value_parser = host_name, conflicts_with_all = ["results", "sort", "over", "conditions", "metrics", "batches", "cost"])]
     host: Option<HostName>,
     /// At most COUNT rows [default: 100; all with --csv]
     #[arg(long, short = 'n', value_name = "COUNT", allow_negative_numbers = true)]
@@ -149,6 +164,16 @@ struct Row {
     place: Option<BatchTask>,
     results: Map,
     is_inferred: bool,
+}
+
+impl Row {
+    /// The store no longer describes a pruned task, but its row does.
+    fn if_pruned(self) -> Row {
+        match self.place.as_ref().and_then(pruned_task) {
+            Some(pruned) => Row { summary: pruned.summary, work: pruned.work, why: None, ..self },
+            None => self,
+        }
+    }
 }
 
 const COLUMNS: &[Column<Row>] = &[
@@ -213,16 +238,17 @@ impl List {
         if let Some(host) = &self.host {
             queue.unknown_host(host).await?.inspect(|warning| failure::warn(warning));
         }
+        let mut has_mixed_code = false;
         let (tasks, omitted, batches, compared, results) = if self.has_results() {
             let comparison = results::comparison(&queue, self).await?;
             if !self.over.is_empty() {
                 return configurations::print(&queue, &comparison, self).await;
             }
             let found = results::read(&queue, &comparison, self).await?;
-            let ids = found.tasks.iter().map(|row| row.task_id.clone()).collect();
+            has_mixed_code = code_spread(&found).is_mixed();
             let omitted = found.total - found.tasks.len();
             (
-                queue.tasks_by_id(ids).await?,
+                tasks_of(&queue, &found.tasks).await?,
                 omitted,
                 comparison.batches,
                 found.tasks,
@@ -230,6 +256,9 @@ impl List {
             )
         } else {
             let batches = self.submitter.batches(&queue, &self.tasks).await?;
+            for batch in &batches {
+                say_if_removed(&queue, batch).await?;
+            }
             let (tasks, omitted) = if self.folds_work() {
                 self.read_by_work(&queue).await?
             } else {
@@ -241,7 +270,8 @@ impl List {
         let mut compared: HashMap<String, BatchTask> =
             compared.into_iter().map(|row| (row.task_id.clone(), row)).collect();
         if self.csv {
-            return export::print(&queue, &tasks, &compared, &batches, results).await;
+            let sheet = export::tasks::sheet(&queue, &tasks, &compared, &batches, results).await?;
+            return spreadsheet::print(sheet);
         }
         let found = queue.why_each(&tasks).await?;
         let reasons = reasons(self.locks.if_usable(&self.state), &tasks, found);
@@ -257,7 +287,7 @@ impl List {
             place: compared.remove(&task.id).filter(is_placed),
             task,
         };
-        let rows: Vec<Row> = tasks.into_iter().zip(reasons).map(row).collect();
+        let rows: Vec<Row> = tasks.into_iter().zip(reasons).map(row).map(Row::if_pruned).collect();
         if self.json {
             let ids: Vec<String> = rows.iter().map(|row| row.task.id.clone()).collect();
             let mut answers = queue.agent_results(&ids).await?;
@@ -276,9 +306,11 @@ impl List {
         }
         if rows.is_empty() && omitted == 0 {
             return out::print(match (self.group, self.statuses.is_empty()) {
+                _ if self.rows.is_given() => self.nothing_selected(),
                 _ if self.host.is_some() => "no task of this host matches\n",
                 _ if self.submitter.is_given() => "no task of this submitter matches\n",
                 (Some(_), _) => "no task is in this group\n",
+                (None, true) if !batches.is_empty() => "its tasks were removed\n",
                 (None, true) => "no tasks; queue one with `leasehold add -- CMD`\n",
                 (None, false) => "no task has this status\n",
             });
@@ -286,7 +318,9 @@ impl List {
         if !batches.is_empty() || results.is_some() {
             let more = format!("… and {omitted} more: see --limit, --status and --csv\n");
             let table = match &results {
-                Some(columns) => results::table(&queue, &rows, &batches, columns).await?,
+                Some(columns) => {
+                    results::table(&queue, &rows, &batches, columns, has_mixed_code).await?
+                }
                 None => with_parameters(&rows, &batches),
             };
             return out::print(&(table + if omitted > 0 { &more } else { "" }));
@@ -299,7 +333,15 @@ impl List {
     }
 
     fn has_results(&self) -> bool {
-        self.results || self.sort.is_some() || !self.over.is_empty() || !self.metrics.is_empty()
+        self.results
+            || self.sort.is_some()
+            || !self.over.is_empty()
+            || !self.metrics.is_empty()
+            || self.rows.is_given()
+    }
+
+    fn nothing_selected(&self) -> &'static str {
+        if self.rows.is_given() { "no row matches\n" } else { "no task has this status\n" }
     }
 
     /// The batch, if nothing else is named.
@@ -444,6 +486,20 @@ impl List {
     }
 }
 
+/// A list of tasks lacks the removed ones, so an export could pass for the whole sweep.
+async fn say_if_removed(queue: &Queue, batch: &Batch) -> Result<(), Failure> {
+    let (first, others) = queue.first_tasks(batch, &[], 1).await?;
+    let removed = batch.counts.total.saturating_sub(first.len() + others);
+    if removed > 0 {
+        failure::say(&format!(
+            "not listed: {} of {}; --results includes those that a prune has kept",
+            plural(removed, "removed task"),
+            batch.name
+        ));
+    }
+    Ok(())
+}
+
 /// The submitter would only take up room in a list of one's own tasks, and the host in one of this machine's.
 fn columns(rows: &[Row]) -> impl Iterator<Item = &'static Column<Row>> {
     let has_foreign = rows.iter().any(|row| row.summary.is_foreign);
@@ -467,6 +523,7 @@ fn with_parameters(rows: &[Row], batches: &[Batch]) -> String {
             columns.extend(names.iter().map(|name| {
                 ((*name).clone(), rows.iter().map(|row| parameter(row, name)).collect())
             }));
+            columns.extend(provenance_columns(rows, |place| place, false));
         } else if *heading != "COMMAND" || needs_command {
             columns.push(((*heading).to_owned(), rows.iter().map(value).collect()));
         }
@@ -474,8 +531,17 @@ fn with_parameters(rows: &[Row], batches: &[Batch]) -> String {
     text::table_of(columns.into_iter())
 }
 
-fn is_placed(row: &BatchTask) -> bool {
-    row.number > 0
+/// The code, the program and the GPUs of the run that `run_of` picks, as far as the rows differ in them.
+fn provenance_columns(
+    rows: &[Row],
+    run_of: fn(&BatchTask) -> &BatchTask,
+    has_mixed_code: bool,
+) -> Vec<(String, Vec<String>)> {
+    let runs = rows.iter().map(|row| row.place.as_ref().map(run_of));
+    let column = |(heading, value): code::Column| {
+        (heading.to_owned(), runs.clone().map(|run| text::or_none(run.and_then(value))).collect())
+    };
+    code::differing(runs.clone().flatten(), has_mixed_code).into_iter().map(column).collect()
 }
 
 fn parameter(row: &Row, name: &str) -> String {

@@ -4,20 +4,20 @@ use std::io::{IsTerminal, stderr, stdin};
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use leasehold::client::{HistoryFate, LeftOutReason};
+use leasehold::client::{HistoryFate, LeftOutReason, Removable};
 use leasehold::clock::{Clock, SystemClock};
 use leasehold::domain::notation::{seconds, size_in_words};
 use leasehold::domain::pruning::Pruning;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
-use leasehold::internal::abridged;
+use leasehold::internal::{abridged, count_pruned_rows, forgettable, listed_names, losing_results};
 use leasehold::{Config, Queue, Selection};
 
 use super::list;
 use crate::cli::archive::Archive;
 use crate::cli::args::selection;
-use crate::cli::args::selection::SubmitterOption;
+use crate::cli::args::selection::{SubmitterOption, WhereOption};
 use crate::cli::args::store::StoreOption;
 use crate::cli::full_disk::FullDisk;
 use crate::cli::link::forwarded::forwarded;
@@ -40,6 +40,9 @@ Examples:
 ///
 /// Works in small transactions, beside running workers. After an interruption the same command continues. Idempotency
 /// keys, costs and the tasks of lionagi's schedules stay. Workers remove output by themselves (worker --keep-for).
+///
+/// A batch that you append to remembers its rows for a year. They keep their results and their provenance too, unless you give a
+/// TASK without --older-than.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct Prune {
@@ -81,6 +84,9 @@ pub(crate) struct Prune {
     /// Ignored files and work in submodules are lost. Branches always stay. Without this flag, a task stays as long as its worktree does.
     #[arg(long)]
     worktrees: bool,
+    /// Also forget these rows of a batch, so that --append queues them again
+    #[arg(long, requires = "tasks", conflicts_with = "older_than")]
+    forget: bool,
     /// Only count the tasks
     #[arg(long)]
     dry_run: bool,
@@ -89,15 +95,21 @@ pub(crate) struct Prune {
 /// Remove these tasks, which must have ended
 ///
 /// If one that is given by id or name has not, none is removed. A pattern skips unfinished tasks. History, costs and
-/// idempotency keys stay.
+/// idempotency keys stay. The row of a batch loses its results, also if its task was pruned before.
 #[derive(Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  leasehold remove train\n  leasehold remove 8f3a b312\n  leasehold remove 'sweep.*'"
+    after_help = "Examples:\n  leasehold remove train\n  leasehold remove 8f3a b312\n  leasehold remove 'sweep.*'\n  \
+                  leasehold remove sweep --where lr=0.1 --forget"
 )]
 pub(crate) struct Remove {
     /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
     #[arg(value_name = "TASK", required = true)]
     tasks: Vec<String>,
+    /// Also forget these rows of a batch, so that --append queues them again
+    #[arg(long)]
+    forget: bool,
+    #[command(flatten)]
+    rows: WhereOption,
     #[command(flatten)]
     submitter: SubmitterOption,
 }
@@ -129,15 +141,38 @@ impl Remove {
         let tracker = Tracker::of_change("removing", "removed");
         let queue = tracker.on(&abridged(&store.write_existing(Config::default())?));
         let tasks = self.submitter.narrow(selection::of(&self.tasks, &[]), &queue);
+        let tasks = self.rows.narrow(tasks);
         selection::warn_of_names(&queue, &tasks).await;
-        let removable = selection::explained(&queue, queue.removable(&tasks).await).await?;
+        let removable = removable(&queue, &tasks, self.forget).await?;
         if let Some(disk) = &full_disk {
             disk.free(&queue, &removable, false).await?;
         }
         let removed = queue.prune_many(&removable, HistoryFate::Keep).await?.tasks;
         drop(tracker);
         selection::report_skipped(&removable.skipped);
-        out::print(&format!("{} removed\n", plural(removed, "task")))
+        out::print(&format!("{} removed\n", plural(removed, "task")))?;
+        say_fate_of_pruned_rows(&removable, self.forget, false);
+        Ok(())
+    }
+}
+
+async fn removable(queue: &Queue, tasks: &Selection, forgets: bool) -> Result<Removable, Failure> {
+    let found =
+        if forgets { forgettable(queue, tasks).await } else { queue.removable(tasks).await };
+    selection::explained(queue, found).await
+}
+
+/// The count of removed tasks leaves out the rows that had none.
+fn say_fate_of_pruned_rows(removable: &Removable, forgets: bool, is_dry_run: bool) {
+    let count = count_pruned_rows(removable);
+    let verb = match (forgets, is_dry_run) {
+        (true, true) => "would forget",
+        (true, false) => "forgot",
+        (false, true) => "would drop the results of",
+        (false, false) => "dropped the results of",
+    };
+    if count > 0 {
+        failure::say(&format!("{verb} {}", plural(count, "pruned row")));
     }
 }
 
@@ -167,7 +202,7 @@ impl Prune {
         queue = tracker.on(&queue);
         let is_narrowed = !self.tasks.is_empty() || self.submitter.filter(&queue).is_some();
         let mut removable = match is_narrowed {
-            true => selection::explained(&queue, queue.removable(&tasks).await).await?,
+            true => removable(&queue, &tasks, self.forget).await?,
             false => queue.prunable(&pruning).await?,
         };
         // These get lines of their own below.
@@ -175,8 +210,17 @@ impl Prune {
             .skipped
             .retain(|left| is_narrowed || !matches!(left.reason, LeftOutReason::HasWorktree(_)));
         selection::report_skipped(&removable.skipped);
+        if let Some(names) =
+            listed_names(&Vec::from_iter(&losing_results(&queue, &removable).await?))
+        {
+            let verb = if self.dry_run { "would delete" } else { "deleting" };
+            failure::say(&format!(
+                "{verb} results of {names}; only a batch with --append keeps them, and only if you do not name it"
+            ));
+        }
         if self.dry_run {
             drop(tracker);
+            say_fate_of_pruned_rows(&removable, self.forget, true);
             let count = removable.task_ids.len();
             if count == 0 && trees > 0 && !self.events {
                 return Ok(());
@@ -226,6 +270,7 @@ impl Prune {
         }
         drop(tracker);
         out::print(&said)?;
+        say_fate_of_pruned_rows(&removable, self.forget, false);
         if self.tasks.is_empty() && !self.worktrees {
             list_kept(&queue.kept_worktrees().await?);
         }

@@ -3,19 +3,19 @@
 use std::process::ExitCode;
 
 use leasehold::client::{
-    LeftOut, LeftOutReason, RetriedTask, RetryOptions, RetryReport, Selection, TaskRef,
+    BatchTask, LeftOut, LeftOutReason, RetriedTask, RetryOptions, RetryReport, Selection, TaskRef,
 };
 use leasehold::domain::notation::seconds;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
-use leasehold::internal::parse_memory;
+use leasehold::internal::{listed_names, parse_memory};
 use leasehold::types::Batch;
 use leasehold::{Config, Queue};
 
 use super::list;
 use crate::cli::args::allow::{AllowOption, KindOption};
 use crate::cli::args::environment::caller;
-use crate::cli::args::selection::SubmitterOption;
+use crate::cli::args::selection::{SubmitterOption, WhereOption};
 use crate::cli::args::settings::{WhenOptions, copied, variables, warn_if_shared};
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -34,6 +34,7 @@ Examples:
   leasehold retry --edit train
   leasehold retry --resume --timeout 8h train
   leasehold retry sweep -- python train.py --lr {lr} --batch-size 16
+  leasehold retry sweep --where cause=memory --mem 32G
   leasehold retry --status failed --status timed_out --since 1h
   leasehold retry train --key report:2026-11-30:again --after 10m";
 
@@ -50,11 +51,11 @@ pub(crate) struct Retry {
     /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
     ///
     /// A pattern skips tasks that completed, are unfinished or were retried already. A batch stands for its failures, and
-    /// for the tasks that were cancelled because of them.
+    /// for the tasks that were cancelled because of them. A --where on a result or on the code also selects completed rows.
     #[arg(value_name = "TASK", required_unless_present = "statuses")]
-    ids: Vec<String>,
+    tasks: Vec<String>,
     /// Change the command or prompt in $VISUAL or $EDITOR first. Takes one task
-    #[arg(long, short, conflicts_with_all = ["statuses", "since", "mine", "submitter"])]
+    #[arg(long, short, conflicts_with_all = ["statuses", "conditions", "since", "mine", "submitter"])]
     edit: bool,
     /// Continue from the checkpoint instead of starting afresh
     ///
@@ -81,6 +82,8 @@ pub(crate) struct Retry {
     /// Only tasks with this status that were not retried yet. Can be repeated
     #[arg(long = "status", value_name = "STATUS", value_parser = list::status())]
     statuses: Vec<Status>,
+    #[command(flatten)]
+    rows: WhereOption,
     /// Only tasks that ended within this duration, such as 90s or 2h
     #[arg(long, value_name = "DURATION", value_parser = seconds)]
     since: Option<f64>,
@@ -116,7 +119,7 @@ pub(crate) struct Retry {
 impl Retry {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<ExitCode, Failure> {
         warn_if_shared(&self.variables, store);
-        if (self.edit || self.key.is_some()) && self.ids.len() > 1 {
+        if (self.edit || self.key.is_some()) && self.tasks.len() > 1 {
             let flag = if self.edit { "--edit" } else { "--key" };
             let words =
                 format!("{flag} is for one task, and several are given: retry them one by one");
@@ -129,9 +132,9 @@ impl Retry {
         };
         let options = self.options()?;
         let queue = store.write_existing(config)?;
-        let batches = self.submitter.batches(&queue, &self.ids).await?;
-        let tasks = selection::of(&self.ids, &self.statuses).since(self.since);
-        let tasks = self.submitter.narrow(tasks, &queue);
+        let batches = self.submitter.batches(&queue, &self.tasks).await?;
+        let tasks = selection::of(&self.tasks, &self.statuses_in(&batches)).since(self.since);
+        let tasks = self.rows.narrow(self.submitter.narrow(tasks, &queue));
         selection::warn_of_names(&queue, &tasks).await;
         let report = if self.edit {
             self.edited(&queue, options).await?
@@ -151,6 +154,9 @@ impl Retry {
             warn_of_branches(&queue, report.retried.iter().map(|task| &*task.new_id)).await;
         }
         let code = selection::report("retried", &report.skipped, &report.left_out);
+        for batch in &batches {
+            say_if_removed(&queue, batch, self.statuses_in(&batches)).await?;
+        }
         if batches.is_empty() || (report.retried.is_empty() && !report.left_out.is_empty()) {
             return Ok(code);
         }
@@ -159,6 +165,17 @@ impl Retry {
         }
         failure::say(&format!("{} retried", plural(report.retried.len(), "task")));
         Ok(code)
+    }
+
+    /// Whoever selects rows by a result or by their code means rows that have run, whatever their end.
+    fn statuses_in(&self, batches: &[Batch]) -> Vec<Status> {
+        let is_parameter =
+            |name: &str| batches.iter().flat_map(|it| &it.columns).any(|it| it == name);
+        let is_on_outcome = self.rows.conditions.iter().any(|it| !is_parameter(it.name()));
+        if self.statuses.is_empty() && is_on_outcome {
+            return vec![Status::Completed, Status::Failed, Status::TimedOut];
+        }
+        self.statuses.clone()
     }
 
     /// Explains why batches had no task to retry. That is a failure if they have tasks that need `--status`.
@@ -170,13 +187,22 @@ impl Retry {
     ) -> ExitCode {
         let is_narrowed = !self.statuses.is_empty() || self.since.is_some();
         for found in batches {
-            let what = if is_narrowed { "no matching tasks" } else { "no failures" };
+            let what = if is_narrowed || self.rows.is_given() {
+                "no matching tasks"
+            } else {
+                "no failures"
+            };
             let mut tallied = found.clone();
             let shown = if queue.tally_work(&mut tallied).await.is_ok() { &tallied } else { found };
             failure::say(&format!("{what} to retry in {}", batch::summary(shown)));
             for (command, purpose) in batch::remedies(queue, found, &[]).await {
                 failure::say(&format!("`{command}` {purpose}"));
             }
+        }
+        if self.rows.is_given() && self.statuses_in(batches).is_empty() {
+            failure::say(
+                "only failures were searched; add --status completed to run completed rows again",
+            );
         }
         let needs_status = |task: &LeftOut| matches!(task.reason, LeftOutReason::NoFailure(_));
         if report.skipped.iter().any(needs_status) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
@@ -187,7 +213,7 @@ impl Retry {
         queue: &Queue,
         mut options: RetryOptions,
     ) -> Result<RetryReport, Failure> {
-        let task = tasks::find(queue, &self.ids[0]).await?;
+        let task = tasks::find(queue, &self.tasks[0]).await?;
         let mut draft = queue.draft_retry(&task, &options).await?;
         let selection = Selection::of([task.id]);
         let Some(saved) = editor::open(&draft.task, &[])? else {
@@ -220,6 +246,24 @@ impl Retry {
         options.caller = Some(caller());
         Ok(options)
     }
+}
+
+/// A removed task has no command left to repeat. Without `statuses`, the failures are meant.
+async fn say_if_removed(
+    queue: &Queue,
+    batch: &Batch,
+    statuses: Vec<Status>,
+) -> Result<(), Failure> {
+    let statuses =
+        if statuses.is_empty() { vec![Status::Failed, Status::TimedOut] } else { statuses };
+    let rows = queue.batch_tasks(batch, &statuses, 0, u32::MAX).await?;
+    let names = Vec::from_iter(rows.iter().filter(|row| row.is_removed).map(BatchTask::name));
+    if let Some(names) = listed_names(&Vec::from_iter(&names)) {
+        failure::say(&format!(
+            "removed tasks cannot be retried: {names}; `leasehold remove TASK --forget` lets an append queue one again"
+        ));
+    }
+    Ok(())
 }
 
 fn print(report: &RetryReport, with_ids: bool) -> Result<(), Failure> {

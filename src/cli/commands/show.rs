@@ -16,7 +16,7 @@ use leasehold::domain::limit;
 use leasehold::domain::secret::masked;
 use leasehold::domain::status::Status;
 use leasehold::domain::task::{COMMAND, WORKFLOW};
-use leasehold::internal::{abridged, advice_for, outdated_check, proves};
+use leasehold::internal::{abridged, advice_for, outdated_check, proves, ran_code};
 use leasehold::store::{EndedAttempt, HistoryEntry, Notification, Run};
 use leasehold::types::AgentOutcome;
 use serde::Serialize;
@@ -30,6 +30,7 @@ use crate::cli::output::outline::{has_parts, outline};
 use crate::cli::output::shell::users_shell;
 use crate::cli::output::work::name_for;
 use crate::cli::output::{cost, out, text};
+use crate::view::code;
 use crate::view::comparison::origin_of_results;
 use crate::view::harmless::{Terminal, harmless, last_redraw};
 use crate::view::merges::has_check;
@@ -144,6 +145,8 @@ impl Show {
         // For a piece of work, the reason belongs to its state.
         let (reason_of_work, waits_for) =
             if shows_state(task, &work) { (waits_for, None) } else { (None, waits_for) };
+        let is_of_batch = detail.settings.as_ref().is_some_and(|it| it.batch.is_some());
+        let ran = if is_of_batch { ran_code(&queue, &task.id).await? } else { None };
         let paragraphs = [
             head(&detail, &work, reason_of_work, &advice),
             lines(
@@ -153,6 +156,7 @@ impl Show {
             result(&detail, &reported),
             worktree(&detail, merge_status.as_ref()),
             facts(&detail, &work, waits_for, steps),
+            lines(ran.iter().flat_map(code::facts_of)),
             outlines(&detail),
             block("error", task.error_detail.as_deref()),
             detail.attempts.iter().map(|it| attempt(it, &detail)).collect(),

@@ -92,8 +92,8 @@ fn with_list_defaults(arg: Arg) -> Arg {
         "cwd" => {
             described(arg, "The working directory [default: this one, or the root without FILE]")
         }
-        "each" | "append" | "append_by" | "key" | "worktree" | "in_place" | "merge"
-        | "no_merge" | "squash" | "no_squash" | "stack" | "no_stack" | "base_task" => {
+        "each" | "append" | "append_by" | "by_value" | "key" | "worktree" | "in_place"
+        | "merge" | "no_merge" | "squash" | "no_squash" | "stack" | "no_stack" | "base_task" => {
             arg.hide(true).requires(Resettable::Reset)
         }
         _ => with_agent_defaults(arg),
@@ -183,6 +183,7 @@ impl Todo {
         let foreign = [
             ("--each", batch.has_each()),
             ("--append-by", batch.append_by.is_some()),
+            ("--by-value", batch.by_value),
             ("--key", key.is_some()),
             ("a placeholder in --cwd", self.settings.directory_template().is_some()),
         ];

@@ -26,6 +26,8 @@ pub(crate) enum Fact<'a> {
     Base(&'a str),
     /// A limit of the project, of an agent's settings or of this machine, in the words of whoever has found it.
     Caveat(&'a str),
+    /// The rows of batches do not record their code outside git.
+    CodeNotRecorded,
     /// Whether merged results have a check.
     Merging { is_checked: bool },
     /// A check runs outside a sandbox.

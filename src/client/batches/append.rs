@@ -4,21 +4,25 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use super::NewBatch;
 use super::appended::{Appended, KnownRow};
+use super::identity::Identity;
 use super::moved::{Moved, is_gone};
 use crate::client::{Queue, TaskRef};
 use crate::domain::batch::chain::{OldRow, chained};
-use crate::domain::batch::{BatchRefusal, MAX_BATCH_TASKS, Parameters, RowKey, loosely, task_name};
+use crate::domain::batch::{
+    BatchRefusal, MAX_BATCH_TASKS, Parameters, RowKey, Rules, loosely, task_name,
+};
 use crate::domain::checkouts::{Checkouts, Home};
 use crate::domain::notation::excerpt;
 use crate::domain::options::TaskOptions;
-use crate::domain::secret::{is_secret, masked};
+use crate::domain::secret::masked;
+use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
 use crate::domain::title::has_ticked_box;
 use crate::domain::words::plural;
 use crate::error::Error;
 use crate::store::ops::{
     AppendBatch, BatchRow, ListUpdate, Member, PlacedBatch, SubmitBatch, batch_members, discarded,
-    settings_of, similar_batches,
+    similar_batches,
 };
 
 /// How many earlier batches are searched for finished work.
@@ -30,6 +34,7 @@ pub(super) struct Choice {
     /// The place of each missing row among the given ones.
     pub places: Vec<usize>,
     pub update: ListUpdate,
+    pub rules: Rules,
 }
 
 /// The batches that an append continues.
@@ -47,8 +52,8 @@ pub(super) struct Series {
 
 impl Queue {
     /// Adds the rows that one's own batch of this name lacks, in the repository of the template's directory. It creates the batch
-    /// if there is none. A row is known by its values, or by the column `by`. Bullets, ticks and spacing of a Markdown item do
-    /// not count. The batch remembers removed rows until a year after its latest append.
+    /// if there is none. A row is known by its values, or by the columns that `by` lists with commas. Bullets, ticks and spacing of a
+    /// Markdown item do not count, and neither does a new column that no placeholder uses. The batch remembers removed rows until a year after its latest append.
     ///
     /// # Errors
     /// [`Error::Template`] without a name, with an idempotency key, and if the batch has another command, prompt or columns.
@@ -59,7 +64,7 @@ impl Queue {
         loop {
             let series = self.series(&batch, &scope).await?;
             let (choice, missing) = Box::pin(self.choose(&batch, by, &series)).await?;
-            let Choice { mut appended, places, update } = choice;
+            let Choice { mut appended, places, update, rules } = choice;
             if appended.id.is_empty() && missing.is_none() {
                 return Ok(appended);
             }
@@ -87,7 +92,8 @@ impl Queue {
             let id = appended.id.clone();
             let tasks = rows.as_ref().map_or(0, |rows| rows.tasks.len());
             let namesakes = series.namesakes;
-            let append = AppendBatch { id, repository: scope.root(), rows, namesakes, update, at };
+            let append =
+                AppendBatch { id, repository: scope.root(), rows, namesakes, update, rules, at };
             let first = first.as_deref();
             let new = |is_stored: &Option<bool>| if *is_stored == Some(false) { 0 } else { tasks };
             if self.meter.count(tasks, self.insert(append, first.as_slice()), new).await?
@@ -222,8 +228,11 @@ impl Queue {
         let mut missing =
             (total > offset).then(|| batch.continuing(earlier, offset, places)).transpose()?;
         if let Some((earlier, missing)) = earlier.zip(missing.as_mut()) {
-            appended.other_variables = self.follow_last_row(earlier, offset, missing).await?;
-            appended.edited_code = self.edited_code(&earlier.id, offset, missing).await?;
+            let after = i32::try_from(offset).unwrap_or(i32::MAX) - 1;
+            if let Some(last) = self.settings_of_row(&earlier.id, after).await? {
+                missing.continue_stagger(&last, earlier);
+                appended.departures = self.departures(&earlier.id, after, last, missing).await?;
+            }
         }
         Ok((choice, missing))
     }
@@ -237,15 +246,24 @@ impl Queue {
     ) -> Result<Choice, Error> {
         let given = &batch.parameters;
         let earlier = series.earlier.as_ref();
-        let key = batch.key_in(given.columns(), by)?;
+        let identity = batch.identity(earlier, by)?;
+        let key = identity.key_in(given.columns())?;
+        let members = self.members_of(earlier).await?;
         let known = match earlier {
-            Some(row) => self.known_rows(row, &batch.key_of_earlier(row, by)?).await?,
+            Some(row) => {
+                self.keyed_rows(row, &members, &identity.key_in(&columns_of(row))?).await?
+            }
             None => Vec::new(),
         };
-        let offset = known.len();
-        let mut known: HashMap<_, _> = known.into_iter().collect();
+        // Forgotten rows leave gaps.
+        let offset = members.last().map_or(0, |last| last.number.unsigned_abs() as usize);
+        drop(members);
+        // By value, two rows may have one key. The later one counts, unless it was cancelled.
+        let (cancelled, others): (Vec<_>, Vec<_>) =
+            known.into_iter().partition(|(_, row)| row.status == Some(Status::Cancelled));
+        let mut known: HashMap<_, _> = cancelled.into_iter().chain(others).collect();
         for row in &series.others {
-            let Ok(key) = batch.key_in(&columns_of(row), by) else { continue };
+            let Ok(key) = identity.key_of_all(&columns_of(row)) else { continue };
             for (key, other) in self.known_rows(row, &key).await? {
                 if other.status != Some(Status::Cancelled)
                     && known.get(&key).is_none_or(|it| it.status == Some(Status::Cancelled))
@@ -270,24 +288,28 @@ impl Queue {
         }
         let total = offset + places.len();
         appended.added = offset + 1..total + 1;
-        if let Some((earlier, by)) = earlier.zip(by).filter(|_| !known_places.is_empty()) {
+        if let Some(earlier) = earlier.filter(|_| identity.is_chosen && !known_places.is_empty()) {
             let shown = |(id, place): (&String, &usize)| {
-                let value = key.of(&given.row(*place)).concat();
-                (id.clone(), excerpt(&masked(&format!("{by}={value}"))))
+                let values = identity.columns.iter().zip(key.texts_of(&given.row(*place)));
+                let pairs = Vec::from_iter(values.map(|(name, value)| format!("{name}={value}")));
+                (id.clone(), excerpt(&masked(&pairs.join(" "))))
             };
             appended.keys = known_places.iter().map(shown).collect();
-            appended.edited = self.edited_rows(batch, earlier, &known_places).await?;
+            appended.edited =
+                self.edited_rows(batch, earlier, &identity.rules, &known_places).await?;
             appended.is_of_agents = batch.template.settings.agent.is_some();
         }
         for (place, number) in places.iter().zip(appended.added.clone()) {
             // Issue forms often begin a body with a ticked box, so only the columns that identify a row count.
             let mut values = given.columns().iter().zip(given.row(*place));
-            if values.any(|(name, value)| by.is_none_or(|by| by == name) && has_ticked_box(value)) {
+            if values.any(|(name, value)| identity.columns.contains(name) && has_ticked_box(value))
+            {
                 appended.ticked.push(task_name(&appended.name, number));
             }
         }
-        if let Some(row) = earlier.filter(|_| by.is_none() && total > offset) {
-            for (index, old) in self.lookalikes(batch, &places, row, known).await? {
+        if let Some(row) = earlier.filter(|_| total > offset) {
+            appended.is_by_value = identity.rules.by_value;
+            for (index, old) in self.lookalikes(batch, &identity, &places, row, known).await? {
                 appended.resembling.push(task_name(&appended.name, offset + index + 1));
                 appended.lookalikes.push(old);
             }
@@ -296,7 +318,7 @@ impl Queue {
         if batch.is_in_order {
             update = self.continue_order(earlier, &known_places, &places).await?;
         }
-        Ok(Choice { appended, places, update })
+        Ok(Choice { appended, places, update, rules: identity.rules })
     }
 
     /// Chains the rows in the order of the input. `known` has the places of the earlier ones there, by the ids of their tasks.
@@ -329,46 +351,19 @@ impl Queue {
         }
     }
 
-    /// Gives new rows the stagger of an unfinished batch of `count` rows. Returns the variables in which they differ from its last row.
-    async fn follow_last_row(
-        &self,
-        earlier: &BatchRow,
-        count: usize,
-        new: &mut NewBatch,
-    ) -> Result<Vec<String>, Error> {
-        let after = i32::try_from(count).unwrap_or(i32::MAX) - 1;
-        let last = self.read(batch_members(earlier.id.clone(), Vec::new(), after, 1)).await?;
-        let stored =
-            self.read(settings_of(last.into_iter().map(|it| it.task_id).collect())).await?;
-        let Some(Ok(old)) = stored.into_values().next().map(|it| it.settings) else {
-            return Ok(Vec::new());
-        };
-        let settings = &mut new.template.settings;
-        let stagger = settings
-            .options()
-            .stagger
-            .or(old.options().stagger.filter(|_| earlier.ended_at.is_none()));
-        settings.set_options(&TaskOptions { stagger, ..settings.options() });
-        let of_row = old.row_variables();
-        let changed = settings.env.iter().filter(|(name, value)| old.lacks_value(name, value));
-        let dropped =
-            old.env.keys().filter(|name| !settings.env.contains_key(*name) && !is_secret(name));
-        let names =
-            changed.map(|(name, _)| name).chain(dropped).filter(|name| !of_row.contains(name));
-        // A changed row does not show what the batch was queued with, and agents have no results to compare.
-        Ok(names.filter(|_| old.changes().is_none() && old.agent.is_none()).cloned().collect())
-    }
-
     /// Finds the rows that the input `lacks` now, and that a new row resembles. Each comes with the index of that among `places`.
     async fn lookalikes(
         &self,
         batch: &NewBatch,
+        identity: &Identity,
         places: &[usize],
         earlier: &BatchRow,
         lacks: HashMap<Vec<String>, KnownRow>,
     ) -> Result<Vec<(usize, TaskRef)>, Error> {
         let given = &batch.parameters;
-        let Some((new, old)) = batch.keys_of_used_columns(earlier) else { return Ok(Vec::new()) };
+        let columns =
+            if identity.is_chosen { identity.columns.clone() } else { batch.used_columns() };
+        let Some((new, old)) = batch.keys_of(&columns, earlier) else { return Ok(Vec::new()) };
         let new: HashMap<_, usize> =
             places.iter().map(|place| loosely(&new.of(&given.row(*place)))).zip(0..).collect();
         let lacks: HashSet<_> = lacks.into_values().map(|row| row.task.id).collect();
@@ -384,10 +379,15 @@ impl Queue {
         &self,
         batch: &NewBatch,
         earlier: &BatchRow,
+        rules: &Rules,
         places: &HashMap<String, usize>,
     ) -> Result<Vec<TaskRef>, Error> {
         let given = &batch.parameters;
-        let Some((new, old)) = batch.keys_of_used_columns(earlier) else { return Ok(Vec::new()) };
+        // Other columns, such as a time of the last update, do not change a task.
+        let Some(keys) = batch.keys_of(&batch.used_columns(), earlier) else {
+            return Ok(Vec::new());
+        };
+        let [new, old] = <[RowKey; 2]>::from(keys).map(|key| key.under(rules));
         let edited = |(stored, KnownRow { task, .. }): (Vec<String>, _)| {
             let row = given.row(*places.get(&task.id)?);
             (new.of(&row) != stored).then_some(task)
@@ -401,8 +401,16 @@ impl Queue {
         batch: &BatchRow,
         key: &RowKey,
     ) -> Result<Vec<(Vec<String>, KnownRow)>, Error> {
-        let members = self.members_of(Some(batch)).await?;
-        let rows = self.described_rows(batch, &members).await?;
+        self.keyed_rows(batch, &self.members_of(Some(batch)).await?, key).await
+    }
+
+    async fn keyed_rows(
+        &self,
+        batch: &BatchRow,
+        members: &[Member],
+        key: &RowKey,
+    ) -> Result<Vec<(Vec<String>, KnownRow)>, Error> {
+        let rows = self.described_rows(batch, members).await?;
         let key_of = |member: &Member| key.of(&values_of(member));
         Ok(members.iter().map(key_of).zip(rows).collect())
     }
@@ -458,26 +466,18 @@ impl NewBatch {
         Err(BatchRefusal::Parameters(why.into()))
     }
 
-    fn key_in(&self, columns: &[String], by: Option<&str>) -> Result<RowKey, BatchRefusal> {
-        let wanted = by.map_or_else(|| self.parameters.columns().to_vec(), |by| vec![by.into()]);
-        let key = RowKey::new(&wanted, columns, self.template.settings.agent.is_some());
-        key.filter(|_| by.is_some() || wanted.len() == columns.len()).ok_or_else(|| {
-            let [wanted, columns] = [&wanted, columns].map(|names| excerpt(&names.join(", ")));
-            BatchRefusal::Parameters(format!(
-                "rows cannot be compared by {wanted}, since the batch has the columns {columns}: compare by one of those (--append-by), or use another name"
-            ))
-        })
+    /// The keys of given and of earlier rows by these columns.
+    fn keys_of(&self, columns: &[String], earlier: &BatchRow) -> Option<(RowKey, RowKey)> {
+        let given = RowKey::new(columns, self.parameters.columns(), true);
+        given.zip(RowKey::new(columns, &columns_of(earlier), true)).filter(|_| !columns.is_empty())
     }
 
-    /// The keys of given and of earlier rows by the columns that the template uses. Others, such as a time of the last update,
-    /// do not change a task.
-    fn keys_of_used_columns(&self, earlier: &BatchRow) -> Option<(RowKey, RowKey)> {
-        let (given, mut used) =
-            (self.parameters.columns(), NewBatch::missing_columns(&self.template, &[]));
-        used.retain(|name| given.contains(name));
-        let keys =
-            RowKey::new(&used, given, true).zip(RowKey::new(&used, &columns_of(earlier), true));
-        keys.filter(|_| !used.is_empty())
+    /// Takes the stagger of the `last` row, while its batch is unfinished.
+    fn continue_stagger(&mut self, last: &TaskSettings, earlier: &BatchRow) {
+        let settings = &mut self.template.settings;
+        let inherited = last.options().stagger.filter(|_| earlier.ended_at.is_none());
+        let stagger = settings.options().stagger.or(inherited);
+        settings.set_options(&TaskOptions { stagger, ..settings.options() });
     }
 
     fn has_template_of(&self, BatchRow { description, .. }: &BatchRow) -> bool {
@@ -491,20 +491,21 @@ impl NewBatch {
         old.eq(new)
     }
 
-    /// Refuses a batch with another template.
-    pub(super) fn key_of_earlier(
+    /// Refuses a batch with another template or other columns.
+    pub(super) fn identity(
         &self,
-        earlier: &BatchRow,
+        earlier: Option<&BatchRow>,
         by: Option<&str>,
-    ) -> Result<RowKey, BatchRefusal> {
-        let BatchRow { name, description, .. } = earlier;
-        if !self.has_template_of(earlier) {
+    ) -> Result<Identity, BatchRefusal> {
+        if let Some(BatchRow { name, description, .. }) =
+            earlier.filter(|row| !self.has_template_of(row))
+        {
             return Err(BatchRefusal::Parameters(format!(
                 "{name} was queued as `{}`, and an append needs the same command or prompt: use that, or give another name and only the rows that should run",
                 excerpt(&masked(description))
             )));
         }
-        self.key_in(&columns_of(earlier), by)
+        Identity::of(self, earlier.map(|row| (columns_of(row), row.rules())), by)
     }
 
     /// The rows at `places`, to follow those of an earlier batch.

@@ -3,11 +3,14 @@
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
+use indexmap::IndexSet;
+
 use super::moved::Moved;
 use crate::client::TaskRef;
 use crate::domain::batch::task_name;
 use crate::domain::describe::quoted;
 use crate::domain::status::Status;
+use crate::domain::surroundings::Departure;
 use crate::domain::words::plural;
 use crate::worktree::listed;
 
@@ -38,10 +41,9 @@ pub struct Appended {
     /// The known rows that the input now has with other values.
     pub(super) edited: Vec<TaskRef>,
     pub(super) is_of_agents: bool,
-    /// The variables in which the new rows differ from the earlier ones.
-    pub(super) other_variables: Vec<String>,
-    /// The files that have changed since earlier rows ran.
-    pub(super) edited_code: Vec<String>,
+    pub(super) is_by_value: bool,
+    /// What the new rows do differently than the last earlier one.
+    pub(super) departures: Vec<Departure>,
     pub(super) moved: Option<Moved>,
 }
 
@@ -133,9 +135,37 @@ impl Appended {
         )
     }
 
+    fn settings_warning(&self) -> Option<String> {
+        let in_words = |departure: &Departure| match departure {
+            Departure::Setting { name, old, new } => Some(match (old, new) {
+                (Some(old), Some(new)) => format!("{name} {new} instead of {old}"),
+                (Some(old), None) => format!("no {name} (was {old})"),
+                (None, new) => format!("{name} {} (was unset)", new.as_deref().unwrap_or_default()),
+            }),
+            Departure::Variable(name) => Some(format!("another --env {name}")),
+            Departure::Exported(name) => Some(format!("another {name} in this shell")),
+            Departure::Code(_) => None,
+        };
+        let all = Vec::from_iter(self.departures.iter().filter_map(in_words)).join(", ");
+        (!all.is_empty()).then(|| {
+            format!("the new rows will be compared with the earlier ones, but differ from the last: {all}; to replace them, cancel them, remove them with --forget, and append again")
+        })
+    }
+
+    fn code_warning(&self) -> Option<String> {
+        let files = self.departures.iter().find_map(|departure| match departure {
+            Departure::Code(files) => Some(files),
+            _ => None,
+        })?;
+        let what = listed(files).unwrap_or("the code".into());
+        Some(format!(
+            "{what} changed after earlier rows had run; tables of results show each row's version"
+        ))
+    }
+
     /// Names the given rows that have no result, and were not queued again.
     pub fn warnings(&self) -> Vec<String> {
-        const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, queue it outside the batch";
+        const RETRY: &str = "`leasehold retry TASK` runs one again (add --update-base for today's commits); after a prune, `leasehold remove TASK --forget` lets an append queue it";
         let mut groups: BTreeMap<_, Vec<&TaskRef>> = BTreeMap::new();
         for row in &self.known {
             let group = match row.status {
@@ -156,8 +186,13 @@ impl Appended {
             plural(self.repeated, "repeated row")
         );
         let alike = (!self.resembling.is_empty()).then(|| {
-            let new = Vec::from_iter(self.resembling.iter().map(|name| quoted(name))).join(" ");
-            let advice = if self.list.items.is_empty() { ", and see --append-by" } else { "" };
+            let new = IndexSet::<String>::from_iter(self.resembling.iter().map(|name| quoted(name)));
+            let new = Vec::from_iter(new).join(" ");
+            let advice = match (self.list.items.is_empty(), self.is_by_value) {
+                (false, _) => "",
+                (true, false) => ", and append with --by-value or --append-by",
+                (true, true) => ", and see --append-by",
+            };
             format!(
                 "some new rows differ from earlier ones only in notation or in an unused column; if they are the same work, run `leasehold cancel {new}`{advice}"
             )
@@ -173,19 +208,13 @@ impl Appended {
         let edited = self.list(self.edited.iter().collect()).map(|names| {
             format!("edited in the input, and not queued again: {names}; the edit was ignored, but {advice}")
         });
-        let variables = listed(&self.other_variables).map(|names| format!(
-            "the new rows have another --env {names} than the earlier ones, but are compared with them; for another experiment, use another name"
-        ));
-        let code = listed(&self.edited_code).map(|names| format!(
-            "{names} changed after earlier rows had run, but the new rows are compared with them; for another experiment, use another name"
-        ));
         let others = [
             (self.repeated > 0).then_some(repeated),
             edited,
             alike,
             ticked,
-            variables,
-            code,
+            self.settings_warning(),
+            self.code_warning(),
             self.moved.as_ref().map(Moved::warning),
         ];
         named.chain(others.into_iter().flatten()).collect()

@@ -1,22 +1,23 @@
 //! The rows that a table of results compares: those of one or more batches, and single tasks.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
 use indexmap::IndexSet;
 
 use super::BatchTask;
 use crate::client::Queue;
-use crate::client::selection::matches;
-use crate::domain::batch::Batch;
+use crate::domain::batch::{Batch, Rules};
 use crate::domain::capability::has_metric;
+use crate::domain::glob::matches;
 use crate::domain::json::Map;
 use crate::domain::notation::abridged;
-use crate::domain::results::{Metric, ResultColumn, SortOrder, bounded, check_metrics};
+use crate::domain::results::versions::Versions;
+use crate::domain::results::{Condition, Metric, ResultColumn, SortOrder, bounded, check_metrics};
 use crate::domain::status::Status;
 use crate::domain::task::COMMAND;
 use crate::error::{Error, InvalidArgument};
-use crate::store::ops::{batch_members, batches_named};
+use crate::store::ops::{batch_members, batches_named, find_batch_row};
 
 /// How many tasks are read at once.
 const PAGE: u32 = 1000;
@@ -37,6 +38,19 @@ pub struct Comparison {
     pub metrics: Vec<String>,
     /// The state directory that has the logs.
     pub state_dir: PathBuf,
+    /// Only the rows that meet all of these are compared.
+    pub conditions: Vec<Condition>,
+    /// Whether runs of different code are averaged separately.
+    pub by_code: bool,
+    /// Whether parameters are compared by value, even if no batch asks for that.
+    pub by_value: bool,
+}
+
+/// What a scan has found besides the rows.
+pub(super) struct Scanned {
+    /// The number of tasks whose log could not be searched.
+    pub unsearched: usize,
+    pub versions: Versions,
 }
 
 impl Comparison {
@@ -74,16 +88,9 @@ impl Comparison {
         let mut results = queue.results(others.cloned().collect()).await?;
         let row = |id: &String| {
             places.remove(id).unwrap_or_else(|| BatchTask {
-                batch_id: String::new(),
-                batch: String::new(),
-                number: 0,
                 task_id: id.clone(),
-                status: None,
-                parameters: Vec::new(),
                 results: results.remove(id).unwrap_or_default(),
-                is_inferred: false,
-                changed: None,
-                earlier: None,
+                ..BatchTask::default()
             })
         };
         Ok(ids.iter().map(row).collect())
@@ -97,13 +104,47 @@ impl Comparison {
         }
     }
 
-    /// Passes each row to `each`, with the values of its parameters before secrets were masked. Returns the number of tasks whose
-    /// log could not be searched.
+    /// The rules of each batch, by its id.
+    pub(super) async fn rules(&self, queue: &Queue) -> Result<HashMap<String, Rules>, Error> {
+        let mut all = HashMap::new();
+        for batch in &self.batches {
+            let row = queue.read(find_batch_row(batch.id.clone())).await?;
+            all.extend(row.map(|row| (batch.id.clone(), row.rules())));
+        }
+        Ok(all)
+    }
+
+    /// Whether `1e-3` is the same parameter as `0.001`.
+    pub(super) fn is_by_value(&self, rules: &HashMap<String, Rules>) -> bool {
+        self.by_value || rules.values().any(|rules| rules.by_value)
+    }
+
+    /// Passes each row that meets the conditions to `each`, with the values of its parameters before secrets were masked.
     pub(super) async fn scan(
         &self,
         queue: &Queue,
         each: &mut (dyn FnMut(BatchTask, Vec<String>) + Send),
-    ) -> Result<usize, Error> {
+    ) -> Result<Scanned, Error> {
+        if self.conditions.is_empty() {
+            return self.scan_all(queue, each).await;
+        }
+        let meeting = Box::pin(self.meeting(queue)).await?;
+        let mut pass = |row: BatchTask, values| {
+            if meeting.contains(&row.task_id) {
+                each(row, values);
+            }
+        };
+        self.scan_all(queue, &mut pass).await
+    }
+
+    /// As [`Comparison::scan`], whatever the conditions.
+    pub(super) async fn scan_all(
+        &self,
+        queue: &Queue,
+        each: &mut (dyn FnMut(BatchTask, Vec<String>) + Send),
+    ) -> Result<Scanned, Error> {
+        let versions =
+            queue.versions(self.batches.iter().map(|it| it.id.clone()).collect(), None).await?;
         let invalid = |(given, rule)| InvalidArgument { what: "the metric", given, rule };
         check_metrics(&self.metrics).map_err(invalid)?;
         let metrics: Vec<Metric> = self.metrics.iter().flat_map(|it| Metric::parse(it)).collect();
@@ -119,9 +160,8 @@ impl Comparison {
                     .iter()
                     .map(|it| serde_json::from_str(&it.parameters.0).unwrap_or_default())
                     .collect();
-                for (mut row, values) in
-                    queue.rows_of(batch, members).await?.into_iter().zip(values)
-                {
+                let rows = queue.rows_with(&batch.name, &batch.columns, members, Some(&versions));
+                for (mut row, values) in rows.await?.into_iter().zip(values) {
                     unsearched += self.search(queue, &mut row, &metrics).await?;
                     each(row, values);
                 }
@@ -149,7 +189,7 @@ impl Comparison {
                 each(row, values);
             }
         }
-        Ok(unsearched)
+        Ok(Scanned { unsearched, versions })
     }
 
     /// Adds the values of the metrics to a row and to its earlier run. Returns how many of their logs are gone.

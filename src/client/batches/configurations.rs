@@ -1,23 +1,25 @@
 //! Averages results over some parameters, such as the seed.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashSet};
 
 use indexmap::{IndexMap, IndexSet};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{BatchTask, Comparison};
+use super::by_code::{self, Line};
+use super::comparison::Scanned;
+use super::grouping::Groups;
+use super::{BatchTask, CodeSpread, Comparison};
 use crate::client::Queue;
-use crate::domain::batch::Batch;
 use crate::domain::erased::Sort;
 use crate::domain::json::{Map, Value};
 use crate::domain::notation::abridged;
-use crate::domain::results::{ResultColumn, ResultColumns, SortOrder, number_in, text_of};
-use crate::domain::secret::is_secret;
+use crate::domain::results::{
+    CODE, Condition, ResultColumn, ResultColumns, SortOrder, is_not_finite, number_in, text_of,
+};
 use crate::domain::status::Status;
 use crate::domain::words::short_id;
 use crate::error::{Error, InvalidArgument};
-use crate::store::ops::{batch_members, settings_of};
 
 /// The configurations of a sweep, in the order asked for.
 #[derive(Debug, Clone, Default, Serialize, JsonSchema)]
@@ -30,6 +32,11 @@ pub struct Configurations {
     /// How many logs were gone, and so could not be searched for a metric.
     #[serde(skip)]
     pub unsearched: usize,
+    /// The versions of the code among all runs.
+    #[serde(skip)]
+    pub code: CodeSpread,
+    /// How many of all configurations average different versions of the code together.
+    pub mixing: usize,
 }
 
 /// Runs of one command that differ only in the parameters to average over.
@@ -62,9 +69,21 @@ pub struct Configuration {
     pub results: IndexMap<String, Statistic>,
     /// The mean duration of the counted runs.
     pub seconds: Option<f64>,
-    /// The ids of the counted runs.
+    /// How many of the counted runs have a result that is NaN or infinite.
+    pub diverged: usize,
+    /// The versions of the code that its runs have used. Several mean that its statistics mix them.
+    pub code: Vec<String>,
+    /// The programs that its runs have used, as `PATH` has resolved them.
+    pub programs: Vec<String>,
+    /// The ids of the counted runs that are stored.
     #[serde(skip)]
     pub task_ids: Vec<String>,
+    /// The durations of those that were pruned.
+    #[serde(skip)]
+    pub pruned_seconds: Vec<f64>,
+    /// Whether each run that has ended has worked. If not, its means are only those of the survivors.
+    #[serde(skip)]
+    is_sound: bool,
 }
 
 /// The finite values of one result.
@@ -94,113 +113,138 @@ impl Statistic {
     }
 }
 
-/// A row, with its values of the parameters to average over.
-type Run = (BatchTask, BTreeMap<String, String>);
-
 impl Comparison {
     /// Groups the rows that differ only in the parameters `over`, and returns the first `limit` groups, sorted by their means.
+    /// Those with a run that has failed or diverged come after the others.
     ///
     /// # Errors
-    /// As [`Comparison::ranked`], and [`Error::Argument`] if `over` names no parameter.
+    /// As [`Comparison::ranked`], and [`Error::Argument`] if `over` names no parameter, or a condition names none.
     pub async fn averaged(
         &self,
         queue: &Queue,
         over: &[String],
         limit: usize,
     ) -> Result<Configurations, Error> {
-        let mut commands = HashMap::new();
-        for batch in &self.batches {
-            commands.insert(&batch.id, queue.experiment_of(batch).await?);
-        }
-        let mut names: IndexSet<String> =
-            self.batches.iter().flat_map(|it| it.columns.clone()).collect();
-        let (mut groups, mut columns) = (IndexMap::<_, Vec<Run>>::new(), ResultColumns::default());
-        let mut numeric = IndexSet::new();
+        let mut groups = Groups::new(self, queue, over).await?;
+        let mut reported = Reported::default();
+        let mut code = CodeSpread::default();
         let mut add = |row: BatchTask, values: Vec<String>| {
-            let run = row.compared();
-            if run.status == Some(Status::Completed) {
-                columns.add(&run.parameters, &run.results);
-                let numbers = run.results.iter().filter(|(_, value)| is_numeric(value));
-                numeric.extend(numbers.map(|(name, _)| name.clone()));
-            }
-            let own = || row.parameters.iter().map(|(name, _)| name.clone());
-            names.extend(own());
-            let (varied, fixed): (BTreeMap<_, _>, _) =
-                own().zip(values).partition(|(name, _)| over.contains(name));
-            let own_group = if row.number == 0 { &row.task_id } else { &row.batch_id };
-            let command = commands.get(&row.batch_id).unwrap_or(own_group).clone();
-            // The original configuration still counts a changed row, or a retry would hide its failures.
-            if run.changed.is_some() {
-                let original = (fixed.clone(), command.clone(), None);
-                groups.entry(original).or_default().push((row.clone(), varied.clone()));
-            }
-            groups.entry((fixed, command, run.changed.clone())).or_default().push((row, varied));
+            code.add(row.compared());
+            reported.add(row.compared());
+            groups.add(row, values);
         };
-        let unsearched = self.scan(queue, &mut add).await?;
-        if let Some(name) = over.iter().find(|name| !names.contains(*name)) {
-            let known = abridged(&Vec::from_iter(names.iter().map(String::as_str)).join(", "));
-            let given = format!("averaged over {name:?} (its parameters are {known})");
-            let rule = "give the parameter in which repeated runs differ";
-            return Err(InvalidArgument { what: "this batch", given, rule }.into());
-        }
-        let (order, mut columns) = (SortOrder::parse(&self.sort), columns.columns());
-        columns.retain(|column| numeric.contains(&column.name));
+        let Scanned { unsearched, versions } = self.scan(queue, &mut add).await?;
+
+        let names = &groups.names;
+        self.check_names(over, names)?;
+        let order = SortOrder::parse(&self.sort);
+        let mut columns = reported.columns.columns();
+        columns.retain(|column| reported.numeric.contains(&column.name));
         self.check_order(&order, names.iter().filter(|it| !over.contains(it)), &columns)?;
+        let ranked = order.headings().next().and_then(|heading| {
+            columns
+                .iter()
+                .find(|it| it.heading == heading || it.name == heading && !names.contains(heading))
+        });
+        let has_code = code.is_known();
+        let table = Table { over, columns: &columns, finite: reported.finite, ranked, has_code };
+
         let task_names = queue.names(&self.task_ids).await?;
         let mut configurations = Vec::new();
-        for ((_, _, changed), runs) in groups {
-            let parts = split_repeats(runs).into_iter();
-            let parts = parts.map(|runs| {
-                let mut summary = self.summarized(&runs, changed.clone(), over, &columns);
+        for (rows, changed) in groups.configurations() {
+            let lines = if self.by_code && code.is_mixed() {
+                by_code::split(rows, changed, &versions)
+            } else {
+                vec![Line { rows, moved_failures: 0 }]
+            };
+            for line in lines {
+                let mut summary = self.summarized(&line, changed.cloned(), &table);
                 // A single task is a configuration of its own, and is listed under its name.
-                if let [(row, _)] = &runs[..]
-                    && row.number == 0
-                {
-                    summary.batches = vec![
-                        task_names
-                            .get(&row.task_id)
-                            .cloned()
-                            .unwrap_or_else(|| short_id(&row.task_id)),
-                    ];
+                if let [BatchTask { number: 0, task_id, .. }] = line.rows[..] {
+                    summary.batches =
+                        vec![task_names.get(task_id).cloned().unwrap_or_else(|| short_id(task_id))];
                 }
-                summary
-            });
-            configurations.extend(parts.filter(|it| it.replaced < it.runs));
+                configurations.extend((summary.replaced < line.rows.len()).then_some(summary));
+            }
         }
+
         let keyed = |configuration: Configuration| {
             let mean = |(name, it): (&String, &Statistic)| Some((name.clone(), it.mean?.into()));
             let means: Map = configuration.results.iter().filter_map(mean).collect();
-            (
-                order.keys(&Vec::from_iter(configuration.parameters.clone()), &means, true),
-                configuration,
-            )
+            let parameters = Vec::from_iter(configuration.parameters.clone());
+            (order.keys(&parameters, &means, configuration.is_sound), configuration)
         };
         let mut all: Vec<_> = configurations.into_iter().map(keyed).collect();
         all.sort_with(|(a, _), (b, _)| order.compare(a, b));
         let total = all.len();
+        let mixing = all.iter().filter(|(_, it)| it.code.len() > 1).count();
         let configurations = all.into_iter().take(limit).map(|(_, it)| it).collect();
-        Ok(Configurations { configurations, total, unsearched })
+        Ok(Configurations {
+            configurations,
+            total,
+            unsearched,
+            code: code.finish(&versions),
+            mixing,
+        })
+    }
+
+    /// `names` are the parameters of all rows.
+    fn check_names(
+        &self,
+        over: &[String],
+        names: &IndexSet<String>,
+    ) -> Result<(), InvalidArgument> {
+        if let Some(name) = over.iter().find(|name| !names.contains(*name)) {
+            let known = abridged(&Vec::from_iter(names.iter().map(String::as_str)).join(", "));
+            let given = format!("averaged over {name:?} (its parameters are {known})");
+            let rule = "give the parameter in which repeated runs differ";
+            return Err(InvalidArgument { what: "this batch", given, rule });
+        }
+        let mut selected = self.conditions.iter().map(Condition::name);
+        if let Some(name) = selected.find(|name| !names.contains(*name) && *name != CODE) {
+            let given = format!("averaged over the runs that {name:?} selects");
+            let rule =
+                "that would hide the bad runs of a configuration; select by a parameter or by code";
+            return Err(InvalidArgument { what: "this batch", given, rule });
+        }
+        Ok(())
     }
 
     fn summarized(
         &self,
-        rows: &[Run],
+        line: &Line<'_>,
         changed: Option<String>,
-        over: &[String],
-        columns: &[ResultColumn],
+        table: &Table<'_>,
     ) -> Configuration {
-        let mut all = Configuration { runs: rows.len(), changed, ..Configuration::default() };
+        let mut all = Configuration {
+            runs: line.rows.len() + line.moved_failures,
+            failed: line.moved_failures,
+            changed,
+            ..Configuration::default()
+        };
         let mut counted = Vec::new();
-        for (row, _) in rows {
-            let (run, batch) = (row.compared(), self.label(row));
-            if !all.batches.contains(&batch) {
-                all.batches.push(batch);
+        let mut has_gap = false;
+        for row in &line.rows {
+            let run = row.compared();
+            push_new(&mut all.batches, &self.label(row));
+            if run.changed != all.changed {
+                all.replaced += 1;
+                has_gap |= row.failures.iter().any(|failure| failure.changed == all.changed);
+                continue;
             }
+            if let Some(version) = run.version().filter(|_| table.has_code) {
+                push_new(&mut all.code, version);
+            }
+            if let Some(program) = run.provenance.as_ref().and_then(|it| it.program.as_ref()) {
+                push_new(&mut all.programs, program);
+            }
+            has_gap |= run.status == Some(Status::Completed)
+                && table.ranked.is_some_and(|it| !run.results.contains_key(&it.name));
             match run.status {
-                _ if run.changed != all.changed => all.replaced += 1,
                 Some(Status::Completed) if !run.results.is_empty() => {
                     all.earlier += usize::from(run.task_id != row.task_id);
                     all.inferred += usize::from(run.is_inferred);
+                    all.diverged += usize::from(table.has_diverged(run));
                     counted.push(run);
                 }
                 Some(Status::Failed | Status::TimedOut) => all.failed += 1,
@@ -208,61 +252,76 @@ impl Comparison {
                 _ => {}
             }
         }
-        if let Some((first, _)) = rows.first() {
-            let fixed = first.parameters.iter().filter(|(name, _)| !over.contains(name));
+        if let Some(first) = line.rows.first() {
+            let fixed = first.parameters.iter().filter(|(name, _)| !table.over.contains(name));
             all.parameters = fixed.cloned().collect();
         }
         let statistic = |column: &ResultColumn| {
             let values = counted.iter().filter_map(|run| number(run.results.get(&column.name)?));
             (column.heading.clone(), Statistic::of(values))
         };
+        let stored = counted.iter().filter(|run| !run.is_removed);
         Configuration {
             count: counted.len(),
-            results: columns.iter().map(statistic).collect(),
-            task_ids: counted.iter().map(|run| run.task_id.clone()).collect(),
+            results: table.columns.iter().map(statistic).collect(),
+            task_ids: stored.map(|run| run.task_id.clone()).collect(),
+            pruned_seconds: counted
+                .iter()
+                .filter_map(|run| run.remains.as_ref()?.seconds)
+                .collect(),
+            is_sound: all.failed == 0 && all.diverged == 0 && !has_gap,
             ..all
         }
     }
 }
 
-impl Queue {
-    /// A text that is equal for batches with the same command, directory and variables.
-    ///
-    /// Most values of variables are erased, so a batch with such a variable of its own equals no other.
-    async fn experiment_of(&self, batch: &Batch) -> Result<String, Error> {
-        let first = self.read(batch_members(batch.id.clone(), Vec::new(), 0, 1)).await?;
-        let stored =
-            self.read(settings_of(first.into_iter().map(|it| it.task_id).collect())).await?;
-        let Some(Ok(settings)) = stored.into_values().next().map(|it| it.settings) else {
-            return Ok(batch.id.clone());
-        };
-        let (of_row, kept) =
-            (settings.row_variables(), BTreeMap::from_iter(settings.kept_variables()));
-        let is_known =
-            |name: &String| of_row.contains(name) || kept.contains_key(name) || is_secret(name);
-        let own = Vec::from_iter(kept.iter().filter(|(name, _)| !of_row.contains(name)));
-        Ok(match settings.env.keys().all(is_known) {
-            true => format!("{:?}", (&batch.description, &settings.cwd, own)),
-            false => batch.id.clone(),
-        })
+/// The results that completed runs have reported.
+#[derive(Default)]
+struct Reported {
+    columns: ResultColumns,
+    numeric: HashSet<String>,
+    /// Those that are finite in some run.
+    finite: HashSet<String>,
+}
+
+impl Reported {
+    fn add(&mut self, run: &BatchTask) {
+        if run.status != Some(Status::Completed) {
+            return;
+        }
+        self.columns.add(&run.parameters, &run.results);
+        for (name, value) in run.results.iter().filter(|(_, value)| is_numeric(value)) {
+            self.numeric.insert(name.clone());
+            if number(value).is_some() {
+                self.finite.insert(name.clone());
+            }
+        }
     }
 }
 
-/// Batches that add seeds to a configuration are averaged together. Those that repeat a seed are separate experiments, such as
-/// before and after a change of the code, so each gets its own group.
-fn split_repeats(runs: Vec<Run>) -> Vec<Vec<Run>> {
-    let mut first = HashMap::new();
-    if runs
-        .iter()
-        .all(|(row, varied)| *first.entry(varied).or_insert(&row.batch_id) == &row.batch_id)
-    {
-        return vec![runs];
+/// What all lines of a table of configurations share.
+struct Table<'a> {
+    over: &'a [String],
+    columns: &'a [ResultColumn],
+    /// The results that are finite in some run. One that never is, such as an unlimited `clip`, shows no divergence.
+    finite: HashSet<String>,
+    /// The first result to sort by.
+    ranked: Option<&'a ResultColumn>,
+    /// Whether any run has its code recorded.
+    has_code: bool,
+}
+
+impl Table<'_> {
+    fn has_diverged(&self, run: &BatchTask) -> bool {
+        let telling = self.columns.iter().filter(|it| self.finite.contains(&it.name));
+        telling.chain(self.ranked).filter_map(|it| run.results.get(&it.name)).any(is_not_finite)
     }
-    let mut by_batch = IndexMap::<String, Vec<Run>>::new();
-    for run in runs {
-        by_batch.entry(run.0.batch_id.clone()).or_default().push(run);
+}
+
+fn push_new(all: &mut Vec<String>, text: &str) {
+    if all.iter().all(|other| other != text) {
+        all.push(text.to_owned());
     }
-    by_batch.into_values().collect()
 }
 
 fn number(value: &Value) -> Option<f64> {

@@ -26,7 +26,7 @@ impl NewBatch {
 impl Appended {
     /// Notes the new items of a plan, which come after `members`.
     fn add_items(&mut self, batch: &NewBatch, plan: &Plan, members: &[Member]) {
-        let first = members.len() + 1;
+        let first = members.last().map_or(0, |last| last.number.unsigned_abs() as usize) + 1;
         self.added = first..first + plan.added.len();
         self.repeated = plan.repeated;
         self.list.passed_over = plan.notes.len();
@@ -98,7 +98,7 @@ impl Queue {
         mut appended: Appended,
     ) -> Result<Choice, Error> {
         let earlier = series.earlier.as_ref();
-        earlier.map(|row| batch.key_of_earlier(row, None)).transpose()?;
+        let rules = batch.identity(earlier, None)?.rules;
         let members = self.members_of(earlier).await?;
         // Of two rows with the same text, the later counts.
         let mut stored = self.rows_of_others(&series.others).await?;
@@ -143,7 +143,7 @@ impl Queue {
         notes.extend((!plan.notes.is_empty()).then(|| (list.source.clone(), plan.notes)));
         update.notes = Some(notes);
         update.source = Some(list.source.clone());
-        Ok(Choice { appended, places: plan.added, update })
+        Ok(Choice { appended, places: plan.added, update, rules })
     }
 
     fn withdrawal(&self, task_id: &str, removal: Removal) -> Withdrawal {

@@ -2,16 +2,22 @@
 
 mod append;
 mod appended;
+mod by_code;
 mod changed;
+mod code;
 mod comparison;
+mod conditions;
 mod configurations;
+mod departures;
 mod dry_run;
-mod edited_code;
+mod grouping;
+mod identity;
 mod list;
 mod moved;
 mod new_batch;
 mod output_files;
 mod patches;
+mod pruned;
 mod results;
 mod row_after;
 mod settle;
@@ -21,32 +27,36 @@ use std::collections::HashMap;
 
 pub use appended::{Appended, ItemChange, KnownRow, ListChanges, ListedItem};
 pub use changed::changed_rows;
+pub use code::{CodeSpread, RanCode, ran_code, saved_patch, unrecorded_code};
 pub use comparison::Comparison;
 pub use configurations::{Configuration, Configurations, Statistic};
 pub use list::preview_new_list;
-pub use new_batch::{MAX_BATCH_BYTES, NewBatch};
+pub use new_batch::{MAX_BATCH_BYTES, NewBatch, with_row_files};
 pub(super) use output_files::OutputFiles;
 pub(super) use patches::{BYPASSED, Patches};
+pub use pruned::{PrunedTask, pruned_rows, pruned_task};
 pub use results::BatchResults;
-pub use results::open_failures;
+pub use results::{code_spread, open_failures};
 
 use super::{Found, NewTask, Queue};
 use crate::domain::batch::{Batch, is_batch_limit, task_name};
 use crate::domain::erased::Sort;
 use crate::domain::json::Map;
 use crate::domain::limit::of_token;
+use crate::domain::results::versions::Versions;
+use crate::domain::results::{Provenance, Remains, RunRecord};
 use crate::domain::secret::{HIDDEN, is_secret, masked};
 use crate::domain::status::Status;
 use crate::error::Error;
 use crate::store::Run;
 use crate::store::ops::{
-    Member, RowResults, batch_members, count_stored_members, member_ids, members_among,
-    preferred_batch, read_batch, recent_batches, row_results, tasks_with_ids,
+    Member, RowRuns, batch_members, count_stored_members, member_ids, members_among,
+    preferred_batch, read_batch, recent_batches, row_runs, tasks_with_ids,
 };
 use crate::store::sets::TASKS_PER_TRANSACTION;
 
 /// The place of a task in its batch.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BatchTask {
     /// The id of the batch.
@@ -69,6 +79,24 @@ pub struct BatchTask {
     pub changed: Option<String>,
     /// The last task of this row that completed, if this one is a rerun that has not.
     pub earlier: Option<Box<BatchTask>>,
+    /// What its latest attempt has started with. `None` before its start, for a coding agent, and if an older worker ran it.
+    pub provenance: Option<Provenance>,
+    /// The version of the code that it ran, such as `3f9a21c` or `3f9a21c+edits`. Rows that ran the same code have the same one,
+    /// even if their commits differ in documentation.
+    pub code: Option<String>,
+    /// Whether its task was removed. After a prune it still has its results and its provenance.
+    pub is_removed: bool,
+    /// Present after a prune, but not after a removal by name.
+    remains: Option<Remains>,
+    /// The earlier runs of this row that have failed, oldest first.
+    failures: Vec<FailedRun>,
+}
+
+/// A run that has failed, and was retried.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct FailedRun {
+    code: Option<String>,
+    changed: Option<String>,
 }
 
 impl BatchTask {
@@ -82,31 +110,70 @@ impl BatchTask {
         self.earlier.as_deref().filter(|earlier| !earlier.results.is_empty()).unwrap_or(self)
     }
 
-    /// Takes the results of the member out of `known`.
-    fn of(member: Member, known: &mut RowResults, batch: &str, columns: &[String]) -> BatchTask {
-        let earlier = known.earlier.remove(&member.task_id).map(|task_id| {
-            let member =
-                Member { task_id, status: Status::Completed.as_str().into(), ..member.clone() };
-            Box::new(BatchTask::of(member, known, batch, columns))
-        });
-        let results = known.results.remove(&member.task_id).unwrap_or_default();
+    /// Whether it has run to an end, and has left what it knew. A cancelled run says nothing about its parameters.
+    fn has_outcome(&self) -> bool {
+        let is_known = !self.is_removed || self.remains.is_some();
+        is_known && (self.status == Some(Status::Completed) || is_failure(self.status))
+    }
+
+    fn of(
+        member: Member,
+        runs: RowRuns,
+        batch: &str,
+        columns: &[String],
+        versions: &Versions,
+    ) -> BatchTask {
         let values: Vec<String> = serde_json::from_str(&member.parameters.0).unwrap_or_default();
         let shown = |(column, value): (&String, String)| {
             (column.clone(), if is_secret(column) { HIDDEN.into() } else { masked(&value) })
         };
-        BatchTask {
-            changed: known.changes.remove(&member.task_id),
+        let bare = BatchTask {
             batch_id: member.batch_id,
             batch: batch.to_owned(),
             number: member.number.unsigned_abs(),
             task_id: member.task_id,
             status: Status::parse(&member.status),
             parameters: columns.iter().zip(values).map(shown).collect(),
-            results: results.fields,
-            is_inferred: results.is_inferred,
-            earlier,
+            is_removed: true,
+            ..BatchTask::default()
+        };
+        let code_of = |run: &RunRecord| versions.name_of(run.provenance.as_ref()?);
+        let with_run = |row: BatchTask, run: RunRecord| BatchTask {
+            code: code_of(&run),
+            task_id: run.task_id,
+            status: Status::parse(&run.status),
+            results: run.results,
+            is_inferred: run.is_inferred,
+            changed: run.changed,
+            provenance: run.provenance,
+            is_removed: run.remains.is_some(),
+            remains: run.remains,
+            ..row
+        };
+        let failed = runs.former.iter().filter(|run| is_failure(Status::parse(&run.status)));
+        let failures = failed
+            .map(|run| FailedRun { code: code_of(run), changed: run.changed.clone() })
+            .collect();
+        let completed =
+            runs.former.into_iter().rfind(|run| run.status == Status::Completed.as_str());
+        let earlier = completed.filter(|_| bare.status != Some(Status::Completed));
+        let earlier = earlier.map(|run| Box::new(with_run(bare.clone(), run)));
+        let row = BatchTask { earlier, failures, ..bare };
+        match runs.latest {
+            Some(run) => with_run(row, run),
+            None => row,
         }
     }
+}
+
+fn is_failure(status: Option<Status>) -> bool {
+    matches!(status, Some(Status::Failed | Status::TimedOut))
+}
+
+/// Whether a version of the code must be named for this row.
+fn has_code(row: &RowRuns) -> bool {
+    let provenance = row.latest.iter().chain(&row.former).flat_map(|run| &run.provenance);
+    provenance.into_iter().any(|it| it.commit.is_some())
 }
 
 impl Queue {
@@ -161,17 +228,31 @@ impl Queue {
     }
 
     async fn rows_of(&self, batch: &Batch, members: Vec<Member>) -> Result<Vec<BatchTask>, Error> {
-        let mut known = self.row_results(&members).await?;
-        let row = |member| BatchTask::of(member, &mut known, &batch.name, &batch.columns);
-        Ok(members.into_iter().map(row).collect())
+        self.rows_with(&batch.name, &batch.columns, members, None).await
     }
 
-    async fn row_results(&self, members: &[Member]) -> Result<RowResults, Error> {
-        if members.is_empty() {
-            Ok(RowResults::default())
-        } else {
-            self.read(row_results(members)).await
+    /// All `members` belong to one batch, which has this name and these columns. Batches that are compared share their
+    /// `versions`. Otherwise those of this batch are read, if a row needs them.
+    async fn rows_with(
+        &self,
+        name: &str,
+        columns: &[String],
+        members: Vec<Member>,
+        versions: Option<&Versions>,
+    ) -> Result<Vec<BatchTask>, Error> {
+        let Some(batch_id) = members.first().map(|member| member.batch_id.clone()) else {
+            return Ok(Vec::new());
+        };
+        let mut runs = self.read(row_runs(members.clone())).await?;
+        let mut own = Versions::default();
+        if versions.is_none() && runs.values().any(has_code) {
+            own = self.versions(vec![batch_id], None).await?;
         }
+        let row = |member: Member| {
+            let runs = runs.remove(&member.task_id).unwrap_or_default();
+            BatchTask::of(member, runs, name, columns, versions.unwrap_or(&own))
+        };
+        Ok(members.into_iter().map(row).collect())
     }
 
     /// Reads the first `limit` tasks of a batch that were not removed, and counts the others. No status means any.
@@ -210,16 +291,14 @@ impl Queue {
         &self,
         ids: Vec<String>,
     ) -> Result<HashMap<String, BatchTask>, Error> {
-        let (members, rows) = self.read(members_among(ids)).await?;
-        let mut known = self.row_results(&members).await?;
-        let columns = |text: &str| serde_json::from_str::<Vec<String>>(text).unwrap_or_default();
-        let batches: HashMap<_, _> =
-            rows.iter().map(|(id, row)| (id, (&row.name, columns(&row.column_names.0)))).collect();
-        let place = |member: Member| {
-            let (name, columns) = batches.get(&member.batch_id)?;
-            Some((member.task_id.clone(), BatchTask::of(member, &mut known, name, columns)))
-        };
-        Ok(members.into_iter().filter_map(place).collect())
+        let (mut members, batches) = self.read(members_among(ids)).await?;
+        let mut places = HashMap::new();
+        for (id, batch) in batches {
+            let own = members.extract_if(.., |member| member.batch_id == id).collect();
+            let rows = self.rows_with(&batch.name, &append::columns_of(&batch), own, None).await?;
+            places.extend(rows.into_iter().map(|row| (row.task_id.clone(), row)));
+        }
+        Ok(places)
     }
 
     /// Reads the tasks with these ids, in the same order. Those that do not exist are left out.

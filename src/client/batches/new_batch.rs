@@ -2,14 +2,16 @@
 
 mod advice;
 
+use std::collections::BTreeSet;
 use std::fmt;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::client::NewTask;
 use crate::domain::batch::todo::TodoList;
 use crate::domain::batch::{
-    BatchRefusal, Columns, LINE, Parameters, Role, Template, Templates, task_name,
+    BatchRefusal, Columns, LINE, Parameters, Role, Rules, Template, Templates, task_name,
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
@@ -55,6 +57,7 @@ pub struct NewBatch {
     pub(super) is_in_order: bool,
     /// The list whose unticked items are the rows.
     pub(super) list: Option<Arc<TodoList>>,
+    pub(super) rules: Rules,
     finish: Option<Finish>,
 }
 
@@ -79,6 +82,7 @@ impl NewBatch {
             halt_after: None,
             is_in_order: false,
             list: None,
+            rules: Rules::default(),
             finish: None,
         }
     }
@@ -121,6 +125,13 @@ impl NewBatch {
     /// [Stacks](NewTask::stack) its tasks, and starts each when the one before is merged or taken. An append continues the order.
     pub fn in_order(self) -> NewBatch {
         NewBatch { template: self.template.stack(), is_in_order: true, ..self }
+    }
+
+    /// Compares numbers, booleans and unambiguous dates by value, so that `1e-3` is the same parameter as `0.001`. The batch
+    /// remembers that for later appends and for averages.
+    pub fn by_value(mut self) -> NewBatch {
+        self.rules.by_value = true;
+        self
     }
 
     /// Runs at most this many of its tasks at once, on all workers together.
@@ -213,6 +224,20 @@ impl NewBatch {
         self.template.settings.env.iter().filter(is_kept).map(|(name, _)| name.clone()).collect()
     }
 
+    /// The columns that a placeholder uses.
+    pub(super) fn used_columns(&self) -> Vec<String> {
+        let names = self.parameters.columns();
+        if self.commands.is_some() {
+            return names.to_vec();
+        }
+        let columns = Columns::new(names);
+        let mut used = BTreeSet::new();
+        visit(&mut self.template.clone(), &mut |texts, _| {
+            used.extend(texts.iter().flat_map(|text| columns.used_in(text)));
+        });
+        used.into_iter().filter_map(|at| names.get(at).cloned()).collect()
+    }
+
     pub(super) fn description(&self) -> String {
         match &self.commands {
             Some(commands) if self.offset + commands.len() > 1 => {
@@ -269,6 +294,12 @@ impl NewBatch {
             None => task,
         })
     }
+}
+
+/// Notes the files that the rows of a batch have come from, as absolute paths. They do not count as its code.
+pub fn with_row_files(mut batch: NewBatch, files: &[PathBuf]) -> NewBatch {
+    batch.rules.row_files.extend(files.iter().map(|file| file.to_string_lossy().into_owned()));
+    batch
 }
 
 pub(super) type Visitor<'a> = dyn FnMut(&mut [&mut String], Role<'_>) + 'a;

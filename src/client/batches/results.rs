@@ -4,7 +4,8 @@ use std::collections::HashMap;
 
 use indexmap::IndexSet;
 
-use super::{BatchTask, Comparison};
+use super::comparison::Scanned;
+use super::{BatchTask, CodeSpread, Comparison};
 use crate::client::Queue;
 use crate::domain::batch::Batch;
 use crate::domain::erased::Sort;
@@ -32,6 +33,13 @@ pub struct BatchResults {
     pub inferred: usize,
     /// How many logs were gone, and so could not be searched for a metric.
     pub unsearched: usize,
+    /// The versions of the code among all of them.
+    code: CodeSpread,
+}
+
+/// The versions of the code among all tasks of the table.
+pub fn code_spread(results: &BatchResults) -> &CodeSpread {
+    &results.code
 }
 
 impl Queue {
@@ -115,6 +123,7 @@ impl Comparison {
             parameters.extend(run.parameters.iter().map(|(name, _)| name.clone()));
             let is_completed = run.status == Some(Status::Completed);
             let keys = order.keys(&run.parameters, &run.results, is_completed);
+            found.code.add(run);
             found.total += 1;
             found.at_limit += usize::from(run.results.len() >= MAX_RESULTS);
             found.inferred += usize::from(run.is_inferred);
@@ -126,11 +135,11 @@ impl Comparison {
                 keep_best(&mut best);
             }
         };
-        let unsearched = self.scan(queue, &mut add).await?;
+        let Scanned { unsearched, versions } = self.scan(queue, &mut add).await?;
         keep_best(&mut best);
         let columns = columns.columns();
         self.check_order(&order, parameters.iter(), &columns)?;
         let tasks = best.into_iter().skip(offset).map(|(_, row)| row).collect();
-        Ok(BatchResults { columns, tasks, unsearched, ..found })
+        Ok(BatchResults { columns, tasks, unsearched, code: found.code.finish(&versions), ..found })
     }
 }

@@ -204,6 +204,7 @@ impl Queue {
             reopened: 0,
             ended_at: None,
             ended_as: None,
+            rules: Some(JsonText(json::dumps(&batch.rules))),
         })
     }
 

@@ -77,6 +77,15 @@ fn a_number_in_a_command_keeps_its_digits() {
 }
 
 #[test]
+fn a_count_may_have_a_fraction_of_zero() {
+    let counts = r#""max_failures": 3.0, "gpus": 1.00, "priority": -2.0, "retry_on": [75.0]"#;
+    assert_eq!(with(counts).unwrap(), with(&counts.replace(".00", "").replace(".0", "")).unwrap());
+    assert!(with(r#""max_failures": 3.5"#).is_err());
+    let task: NewTask = serde_json::from_str(r#"{"command": ["t", 3.0], "cpus": 2.0}"#).unwrap();
+    assert_eq!(task, NewTask::command("t").args(["3.0"]).cpus(2));
+}
+
+#[test]
 fn what_is_left_out_or_null_is_the_default() {
     let plain = NewTask::from(TaskApplication::new("agent", "host"));
     assert_eq!(read(r#"{"action_kind": "agent"}"#).unwrap(), plain);
@@ -146,7 +155,7 @@ fn what_is_wrong_is_named_with_what_to_give() {
         (r#""final": [1]"#, "give max_failures too", "final"),
         (r#""max_failures": 2, "retry_on": 75"#, "give a list", "retry_on"),
         (r#""max_failures": 2, "retry_on": [0]"#, "retry_on cannot be 0", "retry_on"),
-        (r#""max_failures": 2, "retry_on": [1.0]"#, "retry_on cannot be 1.0", "retry_on"),
+        (r#""max_failures": 2, "retry_on": [1.5]"#, "retry_on cannot be 1.5", "retry_on"),
         (r#""max_failures": 2, "final": ["murder"]"#, "final cannot be 'murder'", "final"),
         (r#""nofile": 0"#, "a number from 1", "nofile"),
         (r#""nofile": "64""#, "a whole number", "nofile"),

@@ -10,8 +10,8 @@ use crate::domain::pruning::Pruning;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
-    Member, Needs, START, count_stored_members, ended_tasks, having_results, members_among, needs,
-    standing_in,
+    Member, Needs, RowFate, START, count_stored_members, ended_tasks, having_results,
+    members_among, needs, standing_in,
 };
 
 impl Queue {
@@ -22,7 +22,8 @@ impl Queue {
     pub async fn prunable(&self, pruning: &Pruning) -> Result<Removable, Error> {
         let statuses = pruning.chosen()?;
         let period = f64::NEG_INFINITY..self.shared.clock.now() - pruning.older_than;
-        let (mut next, mut found) = (Some(START), Removable::default());
+        let (mut next, mut found) =
+            (Some(START), Removable { fate: RowFate::Keep, ..Removable::default() });
         while let Some(after) = next {
             let page =
                 self.read(ended_tasks(statuses.clone(), period.clone(), false, after)).await?;
@@ -35,11 +36,24 @@ impl Queue {
     /// Finds the selected tasks that can be removed, for [`Queue::prune_many`]. Nothing is written.
     ///
     /// A task or batch that is given by id or name goes even if a retry of another task needs it. A halted batch goes only as a whole.
+    /// The rows of listed tasks and batches lose their results, unless the selection has an age.
     ///
     /// # Errors
     /// As [`Queue::select`]. [`Error::Argument`] if a task that is given by id or name has not ended.
     pub async fn removable(&self, selection: &Selection) -> Result<Removable, Error> {
-        let mut removable = Removable::default();
+        let is_listed = selection.words.is_some() && selection.older_than.is_none();
+        self.removable_as(selection, if is_listed { RowFate::DropResults } else { RowFate::Keep })
+            .await
+    }
+
+    pub(super) async fn removable_as(
+        &self,
+        selection: &Selection,
+        fate: RowFate,
+    ) -> Result<Removable, Error> {
+        let (pruned_rows, selection) = &Box::pin(self.take_pruned_rows(selection, fate)).await?;
+        let mut removable =
+            Removable { fate, pruned_rows: pruned_rows.clone(), ..Removable::default() };
         let selected = self.candidates(&selection.with_earlier_tries().with_turns()).await?;
         let mut named = HashSet::new();
         for Selected { task, is_named, of_batch, is_admitted, passed_over, turn_of, .. } in selected

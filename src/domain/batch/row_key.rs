@@ -3,13 +3,19 @@
 use pulldown_cmark::{Event, Parser, Tag};
 use unicode_normalization::UnicodeNormalization;
 
+use super::Rules;
 use crate::domain::tasks::title::without_bullet;
+use crate::domain::text::by_value::canonical;
 
 /// The column of plain lines and Markdown items.
 pub(crate) const LINE: &str = "line";
 
-/// The places of the columns that identify a row, each with whether it holds prose.
-pub(crate) struct RowKey(Vec<(usize, bool)>);
+/// The columns that identify a row.
+pub(crate) struct RowKey {
+    /// The place of each, with whether it holds prose.
+    columns: Vec<(usize, bool)>,
+    is_by_value: bool,
+}
 
 impl RowKey {
     /// Returns `None` if `columns` lacks one of the `wanted` ones.
@@ -17,15 +23,27 @@ impl RowKey {
         let place = |name: &String| {
             Some((columns.iter().position(|it| it == name)?, is_prompt || name == LINE))
         };
-        wanted.iter().map(place).collect::<Option<_>>().map(RowKey)
+        let columns = wanted.iter().map(place).collect::<Option<_>>()?;
+        Some(RowKey { columns, is_by_value: false })
+    }
+
+    /// Compares numbers, booleans and dates by value, if the rules say so.
+    pub fn under(self, rules: &Rules) -> RowKey {
+        RowKey { is_by_value: rules.by_value, ..self }
     }
 
     pub fn of(&self, row: &[impl AsRef<str>]) -> Vec<String> {
+        let texts = self.texts_of(row).into_iter();
+        texts.map(|text| if self.is_by_value { canonical(&text) } else { text }).collect()
+    }
+
+    /// The values of the key as they are written.
+    pub fn texts_of(&self, row: &[impl AsRef<str>]) -> Vec<String> {
         let part = |&(place, is_prose): &(usize, bool)| {
             let value = row.get(place).map_or("", AsRef::as_ref);
             if is_prose { words_of(value) } else { value.to_owned() }
         };
-        self.0.iter().map(part).collect()
+        self.columns.iter().map(part).collect()
     }
 }
 
@@ -65,11 +83,11 @@ fn without_emphasis(text: &str) -> String {
     text.char_indices().filter(|(at, _)| !is_mark[*at]).map(|(_, c)| c).collect()
 }
 
-/// A key without what a spreadsheet or an editor may change: the form of numbers and accents, punctuation and letter case.
+/// A key without what a spreadsheet or an editor may change: the form of numbers, dates and accents, punctuation and letter case.
 pub(crate) fn loosely(key: &[String]) -> Vec<String> {
-    let part = |value: &String| match value.parse::<f64>() {
-        Ok(number) => number.to_string(),
-        Err(_) => value.to_lowercase().nfc().filter(|c| c.is_alphanumeric()).collect(),
+    let part = |value: &String| match canonical(value) {
+        number if number.parse::<f64>().is_ok() => number,
+        text => text.to_lowercase().nfc().filter(|c| c.is_alphanumeric()).collect(),
     };
     key.iter().map(part).collect()
 }

@@ -9,7 +9,7 @@ pub use notations::values_warning;
 const AS_TEXT: &str = "to keep it as text, put it in double quotes";
 
 /// Parses the part after `NAME=`: values and inclusive ranges, separated by commas. Spaces around an item are dropped. An item
-/// in double quotes, as in CSV, is always one value.
+/// in double quotes, as in CSV, is always one value. A comma may follow the last item.
 ///
 /// # Errors
 /// An item is empty or is an invalid range, a quote is not closed, or there are too many values.
@@ -73,6 +73,7 @@ fn items(mut rest: &str) -> Result<Vec<Item>, String> {
         };
         items.push(item);
         match after.trim_start().strip_prefix(',') {
+            Some(next) if next.trim().is_empty() => return Ok(items),
             Some(next) => rest = next,
             None if after.trim().is_empty() => return Ok(items),
             None => {

@@ -1,15 +1,24 @@
 //! The results of a task: named numbers and short texts, which it reports as JSON or which a metric finds in its output.
 
+mod cause;
+pub(crate) mod condition;
 mod metric;
 mod order;
 mod printed;
+pub(crate) mod provenance;
+mod record;
+pub(crate) mod versions;
 
 use std::borrow::Cow;
 
+pub(crate) use cause::Cause;
+pub(crate) use condition::{CAUSE, CODE, Condition};
 pub(crate) use metric::{Metric, check_metrics};
 pub use order::{ResultColumn, ResultColumns};
 pub(crate) use order::{SortKey, SortOrder};
 pub(crate) use printed::last_object;
+pub(crate) use provenance::{Code, Edit, Provenance, program_in};
+pub(crate) use record::{Remains, RunRecord};
 
 use crate::domain::text::json::{self, Map, Value};
 use crate::domain::text::secret::{HIDDEN, is_secret, masked};
@@ -110,6 +119,11 @@ pub fn text_of(value: &Value) -> String {
 /// The finite number that a parameter or a result stands for. A percent sign is ignored.
 pub fn number_in(text: &str) -> Option<f64> {
     text.trim().trim_end_matches('%').parse().ok().filter(|number: &f64| number.is_finite())
+}
+
+/// Whether a result is NaN or infinite.
+pub(crate) fn is_not_finite(value: &Value) -> bool {
+    text_of(value).parse::<f64>().is_ok_and(|number| !number.is_finite())
 }
 
 #[cfg(test)]

@@ -37,6 +37,7 @@ pub(crate) mod sizes;
 pub mod spec;
 pub mod status;
 pub mod submitter;
+pub(crate) mod surroundings;
 pub mod task;
 pub(crate) mod title;
 pub mod transition;

@@ -101,6 +101,9 @@ pub fn json_advice(text: &str, error: &serde_json::Error) -> Option<&'static str
         _ if ["True", "False", "None"].iter().any(|word| rest.starts_with(word)) => {
             Some("JSON spells these true, false and null")
         }
+        _ if ["NaN", "Infinity"].iter().any(|word| rest.starts_with(word)) => {
+            Some("JSON has no NaN or Infinity: write null, or leave the field out")
+        }
         // A typographic closing quote leaves its string open, so the parser fails further on.
         _ => lookalike(next).or_else(|| line.matches(is_quote).next().and_then(lookalike)),
     }

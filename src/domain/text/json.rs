@@ -89,6 +89,17 @@ impl Value {
         if let Value::Number(number) = self { number.0.parse().ok() } else { None }
     }
 
+    /// Turns a number such as `3.0` into `3`, and returns whether it was one. pandas writes counts so if a column has gaps.
+    pub(crate) fn drop_zero_fraction(&mut self) -> bool {
+        let Value::Number(Number(text)) = self else { return false };
+        let Some((whole, fraction)) = text.split_once('.') else { return false };
+        let is_whole = fraction.bytes().all(|digit| digit == b'0');
+        if is_whole {
+            text.truncate(whole.len());
+        }
+        is_whole
+    }
+
     /// Whether the value is `null`.
     pub fn is_null(&self) -> bool {
         matches!(self, Value::Null)

@@ -1,6 +1,7 @@
 //! Reading and writing text: JSON, times, quotations and secrets.
 
 pub mod bashism;
+pub(crate) mod by_value;
 pub(crate) mod calendar_names;
 pub(crate) mod cause;
 #[cfg(feature = "postgres")]
@@ -8,6 +9,7 @@ pub(crate) mod cut_json;
 pub mod decode;
 pub(crate) mod excerpt;
 pub(crate) mod fnv;
+pub(crate) mod glob;
 pub mod habits;
 pub mod harmless;
 pub mod json;

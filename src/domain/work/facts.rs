@@ -13,6 +13,8 @@ pub(crate) struct Facts {
     pub has_red_base: bool,
     /// Whether another piece of work is its retry.
     pub is_retried: bool,
+    /// Whether it is a run of a row of a batch.
+    pub is_of_batch: bool,
     pub is_discarded: bool,
     /// What the merge queue has done since that turn.
     pub merge: MergeOutcome,

@@ -72,6 +72,8 @@ pub(crate) fn section(facts: &Facts, decision: Decision) -> Section {
     match (decision.state, decision.reason) {
         (WorkState::NeedsYou, _) => Section::Attention,
         (_, WorkReason::Retried) => Section::Superseded,
+        // A batch counts each row once, by its latest run.
+        (WorkState::Done, _) if facts.is_of_batch && facts.is_retried => Section::Superseded,
         (_, WorkReason::Reply) if !has_completed => Section::Superseded,
         (_, WorkReason::Cancelled) => Section::Cancelled,
         (_, WorkReason::Discarded) => Section::Omitted,

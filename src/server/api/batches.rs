@@ -2,7 +2,7 @@
 
 use leasehold::NewTask;
 use leasehold::domain::status::Status;
-use leasehold::internal::Configurations;
+use leasehold::internal::{Comparison, Configurations};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -54,7 +54,7 @@ pub(super) struct BatchTasksQuery {
     #[schemars(with = "Option<String>", extend("examples" = Status::ALL.map(Status::as_str)))]
     status: Option<Status>,
     /// Sort by results or parameters, such as -acc for the largest first. Separate several with commas. Completed tasks come
-    /// first, and missing values and NaN last.
+    /// first, and missing values and NaN last. With any sort, even an empty one, the rows that a prune has kept are listed too.
     sort: Option<String>,
     /// The maximum number of tasks. The default is 100.
     limit: Option<Within<1, 1000>>,
@@ -80,6 +80,9 @@ pub(super) struct BatchResultsQuery {
     over: Option<String>,
     /// Sort by means or parameters, such as -acc for the largest first.
     sort: Option<String>,
+    /// Average each version of the code separately. Otherwise `code` lists the versions that a configuration mixes.
+    #[serde(default)]
+    by_code: bool,
     /// The maximum number of configurations. The default is 100.
     limit: Option<Within<1, 100_000>>,
 }
@@ -87,11 +90,10 @@ pub(super) struct BatchResultsQuery {
 pub(super) async fn batch_results(
     input: Input<BatchResultsQuery, Nothing>,
 ) -> Answer<Configurations> {
-    let BatchResultsQuery { over, sort, limit } = input.query;
-    let (batches, limit) =
-        (input.web.compared(&input.name).await?, limit.map_or(100, Within::count));
-    input
-        .web
-        .averaged(batches, &[], over.as_deref().unwrap_or_default(), sort.as_deref(), limit)
-        .await
+    let BatchResultsQuery { over, sort, by_code, limit } = input.query;
+    let batches = input.web.compared(&input.name).await?;
+    let mut comparison = Comparison::of(batches, &[], sort.as_deref().unwrap_or_default());
+    comparison.by_code = by_code;
+    let limit = limit.map_or(100, Within::count);
+    input.web.averaged(&comparison, over.as_deref().unwrap_or_default(), limit).await
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leasehold::domain::status::Status;
+use leasehold::internal::Comparison;
 use leasehold::internal::waits::WaitOutcome;
 use leasehold::types::Batch;
 use rmcp::model::{CallToolResult, ContentBlock, Tool, ToolAnnotations};
@@ -57,8 +58,11 @@ pub(super) fn changed(verb: &str, batch: &ShownBatch) -> String {
 }
 
 /// What follows the results in the line of a task.
-pub(super) fn caveats_in_words(Caveats { changed, results_inferred, earlier }: &Caveats) -> String {
+pub(super) fn caveats_in_words(
+    Caveats { changed, results_inferred, earlier, code, .. }: &Caveats,
+) -> String {
     let mut notes = Vec::from_iter(results_inferred.then(|| INFERRED.to_owned()));
+    notes.extend(code.iter().map(|version| format!("code {version}")));
     notes.extend(change_in_words(changed.as_ref()));
     notes.extend(earlier.as_ref().map(|run| {
         let mark = if run.changed.is_some() { "changed " } else { "" };
@@ -80,9 +84,11 @@ impl Mcp {
     ) -> Told {
         let batches = self.web.compared(batch).await?;
         let has_several = batches.len() > 1;
-        let found = self.web.averaged(batches, status.as_slice(), over, sort, limit).await?;
+        let mut comparison = Comparison::of(batches, status.as_slice(), sort.unwrap_or_default());
+        comparison.by_code = true;
+        let found = self.web.averaged(&comparison, over, limit).await?;
         let (columns, mut text, mut shown) =
-            (columns_of(&found.configurations, has_several), String::new(), 0);
+            (columns_of(&found.configurations, has_several, &found.code), String::new(), 0);
         while shown < found.configurations.len() && text.len() < LOG {
             let cell = |(heading, values): &(String, Vec<Option<String>>)| {
                 Some(format!("{heading}={:.300}", values.get(shown)?.as_ref()?))

@@ -1,6 +1,7 @@
 //! The list of batches, and the page of one.
 
 mod averages;
+pub(super) mod download;
 mod results;
 
 use std::collections::HashMap;
@@ -28,7 +29,8 @@ use crate::server::access::Scope;
 use crate::server::answers::{Task, Time};
 use crate::server::problem::{Answer, Problem};
 use crate::server::{Web, allowed};
-use crate::view::comparison::{INFERRED, durations, note_on};
+use crate::view::code;
+use crate::view::comparison::{INFERRED, durations_of_runs, note_on};
 use crate::view::harmless::harmless;
 use crate::view::results::rounded;
 
@@ -219,9 +221,10 @@ pub(super) async fn page(web: Data<Web>, request: HttpRequest, word: Path<String
                         (other.title(&batch.counts)) " " span.num { ((other.count)(&batch.counts)) }
                     }
                 }
+                a.export href=(View { over: None, ..view }.csv_url(&batch.id)) download { "CSV" }
             }
             div data-part="tasks" { 
-                (tasks(&web, &batch, (tab, &view), &places, &results.columns, reader).await?)
+                (tasks(&web, &batch, (tab, &view), &places, &results, reader).await?)
                 @if after > 0 || next.is_some() {
                     p.more {
                         @if after > 0 { a href=(View { after: 0, ..view }.url(&batch.id)) { "First page" } }
@@ -308,14 +311,16 @@ async fn tasks(
     batch: &Batch,
     (tab, view): (&Tab, &View<'_>),
     places: &[BatchTask],
-    results: &[ResultColumn],
+    results: &Results,
     reader: &Reader,
 ) -> Answer<Markup> {
+    let provenance = results.provenance(places);
+    let results = &results.columns;
     let ids = places.iter().map(|place| place.task_id.clone()).collect();
     let shown = web.shown(&web.queue.tasks_by_id(ids).await?).await?;
     let by_id: HashMap<&String, &Task> = shown.iter().map(|task| (&task.id, task)).collect();
-    let compared = places.iter().map(|place| place.compared().task_id.clone());
-    let seconds = durations(&web.queue, compared.collect()).await?;
+    let compared = Vec::from_iter(places.iter().map(BatchTask::compared));
+    let seconds = durations_of_runs(&web.queue, &compared).await?;
     let table = html! {
         div.card.table tabindex="0" role="group" aria-label="Tasks of the batch" data-scroll {
             table {
@@ -325,9 +330,10 @@ async fn tasks(
                     th scope="col" { "Status" }
                     @for column in &batch.columns { (view.heading(batch, column, false)) }
                     @for column in results { (view.heading(batch, &column.heading, true)) }
+                    @for (heading, _) in &provenance { th scope="col" { (averages::label(heading)) } }
                     th.end scope="col" { "Duration" }
                 } }
-                tbody { @for place in places { (row(place, results, by_id.get(&place.task_id).copied(), seconds.get(&place.compared().task_id), reader)) } }
+                tbody { @for place in places { (row(place, results, &provenance, by_id.get(&place.task_id).copied(), seconds.get(&place.compared().task_id), reader)) } }
             }
         }
     };
@@ -342,6 +348,7 @@ async fn tasks(
 fn row(
     place: &BatchTask,
     results: &[ResultColumn],
+    provenance: &[code::Column],
     task: Option<&Task>,
     seconds: Option<&f64>,
     reader: &Reader,
@@ -365,6 +372,9 @@ fn row(
             @for column in results {
                 @let value = place.compared().results.get(&column.name);
                 td.num.end.measured data-label=(harmless(&column.heading)) title=[value.map(|it| harmless(&text_of(it)))] { (harmless(&shortened(&value.map(rounded).unwrap_or_default(), MAX_VALUE))) }
+            }
+            @for (heading, value) in provenance {
+                td data-label=(averages::label(heading)) { @if let Some(value) = value(place.compared()) { code { (harmless(&shortened(&value, MAX_VALUE))) } } }
             }
             td.num.end.duration { @if let Some(seconds) = seconds { (length(*seconds)) } }
         }

@@ -149,6 +149,7 @@ pub(super) fn routes(config: &mut ServiceConfig) {
         .route("/tasks/{task}/output", web::get().to(output::poll))
         .route("/batches", web::get().to(batches::list))
         .route("/batches/{batch}", web::get().to(batches::page))
+        .route("/batches/{batch}/results.csv", web::get().to(batches::download::csv))
         .service(web::resource(new_task::PATH).get(new_task::page).post(new_task::post))
         .service(web::resource(selecting::PATH).get(async || see_other("/tasks")).post(bulk::post))
         .route("/pause", web::post().to(pauses::pause))

@@ -38,13 +38,14 @@ pub(super) fn area(values: &[f64], colour: &str, about: &str) -> Markup {
     }
 }
 
-/// A point that leads to a page.
+/// A point that may lead to a page.
 pub(super) struct Point<'a> {
     /// A number or a category.
     pub x: &'a str,
     pub y: f64,
     pub about: String,
-    pub link: String,
+    /// Absent if its task was pruned.
+    pub link: Option<String>,
     pub is_hollow: bool,
 }
 
@@ -134,7 +135,7 @@ pub(super) fn scatter(points: &[Point<'_>], about: &str) -> Markup {
                 text class={ "row-" (index % rows + 1) } x=(across(*at)) y="100%" dy="16" text-anchor="middle" { (harmless(label)) }
             }
             @for ((point, x), y) in points.iter().zip(x.places).zip(y.places) {
-                a href=(point.link) tabindex="-1" { circle.hollow[point.is_hollow] cx=(across(x)) cy=(up(y)) r="5" { title { (harmless(&point.about)) } } }
+                a href=[&point.link] tabindex="-1" { circle.hollow[point.is_hollow] cx=(across(x)) cy=(up(y)) r="5" { title { (harmless(&point.about)) } } }
             }
         }
     }

@@ -304,6 +304,8 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
                 dt { "Parameters" }
                 dd { @for (column, value) in &place.parameters { div { code { (harmless(column)) " = " (harmless(value)) } } } }
                 @if let Some(change) = &place.changed { dt { "Changed" } dd { code { (harmless(change)) } } }
+                @if let Some(version) = &place.code { dt { "Code" } dd { code { (harmless(version)) } } }
+                @if let Some(program) = place.provenance.as_ref().and_then(|it| it.program.as_ref()) { dt { "Program" } dd { code { (harmless(program)) } } }
             } @else if let Some(batch) = settings.and_then(|settings| settings.batch.as_ref()) {
                 dt { "Batch" } dd { a href={ "/batches/" (batch) } { "before a retry" } }
             }

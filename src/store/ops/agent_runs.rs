@@ -8,6 +8,7 @@ use super::change::{Made, PlainChange};
 use super::conversations::Conversation;
 use super::outcomes::Finish;
 use super::output_chunks::LastOutput;
+use super::provenance::StoreProvenance;
 use super::results::Sequel;
 use super::state_tokens::add_limit;
 use super::task_results::store_results;
@@ -59,59 +60,80 @@ pub(crate) struct AgentReport {
     pub is_out_of_quota: bool,
 }
 
-/// [`Finish`], in one transaction with the report of an agent, the last output for followers, and the merge queue's next step.
+/// [`Finish`], in one transaction with all else that the end of an attempt stores.
 #[derive(Debug, Clone)]
-pub(crate) struct FinishWith(
-    pub Finish,
-    pub Option<AgentReport>,
-    pub Option<LastOutput>,
-    pub Option<Box<Sequel>>,
-    pub Option<TaskResults>,
+pub(crate) struct FinishWith {
+    pub finish: Finish,
     /// When the attempt ended, if that was before its outcome is stored.
-    pub Option<f64>,
-);
+    pub ended_at: Option<f64>,
+    pub report: Option<AgentReport>,
+    /// For followers.
+    pub last_output: Option<LastOutput>,
+    /// The merge queue's next step.
+    pub sequel: Option<Box<Sequel>>,
+    pub results: Option<TaskResults>,
+    /// Absent if it is stored already.
+    pub provenance: Option<StoreProvenance>,
+}
 
 impl Operation for FinishWith {
     const NAME: &'static str = Finish::NAME;
     type Output = Option<Status>;
 
     fn subject(&self) -> Option<&str> {
-        self.0.subject()
+        self.finish.subject()
     }
 
     fn exclusive_keys(&self) -> Vec<&str> {
-        let conversation = self.1.iter().flat_map(|report| &report.conversation);
-        let of_merge = self.3.iter().flat_map(|sequel| sequel.keys());
+        let conversation = self.report.iter().flat_map(|report| &report.conversation);
+        let of_merge = self.sequel.iter().flat_map(|sequel| sequel.keys());
         conversation.map(|conversation| conversation.id.as_str()).chain(of_merge).collect()
     }
 
     fn evidence(&self, output: &Self::Output) -> Option<Evidence<'_>> {
-        self.0.evidence(output)
+        self.finish.evidence(output)
     }
 
     fn plain_change(&self) -> Option<PlainChange<'_>> {
-        self.0
-            .plain_change()
-            .filter(|_| matches!(self, FinishWith(_, None, None, None, None, None)))
+        let is_plain = matches!(
+            self,
+            FinishWith {
+                ended_at: None,
+                report: None,
+                last_output: None,
+                sequel: None,
+                results: None,
+                ..
+            }
+        );
+        let change = self.finish.plain_change().filter(|_| is_plain)?;
+        Some(PlainChange {
+            provenance: self.provenance.as_ref().map(StoreProvenance::facts),
+            ..change
+        })
     }
 
     fn after_plain_change(&self, made: Made) -> Option<Self::Output> {
-        self.0.after_plain_change(made)
+        self.finish.after_plain_change(made)
     }
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Self::Output> {
-        let is_out_of_quota = self.1.as_ref().is_some_and(|report| report.is_out_of_quota);
-        let status = self.0.store(conn, self.5.unwrap_or(self.0.at), is_out_of_quota)?;
-        if let (Some(_), Some(output)) = (status, &self.2) {
-            output.store(conn, &self.0.attempt)?;
+        let FinishWith { finish, .. } = self;
+        let is_out_of_quota = self.report.as_ref().is_some_and(|report| report.is_out_of_quota);
+        let status = finish.store(conn, self.ended_at.unwrap_or(finish.at), is_out_of_quota)?;
+        if let (Some(_), Some(output)) = (status, &self.last_output) {
+            output.store(conn, &finish.attempt)?;
         }
-        if let (Some(_), Some(results)) = (status, &self.4) {
-            store_results(conn, &self.0.attempt.task_id, results)?;
+        if let (Some(_), Some(results)) = (status, &self.results) {
+            store_results(conn, &finish.attempt.task_id, results)?;
         }
-        if let (Some(status), Some(sequel)) = (status, &self.3) {
-            sequel.store(conn, &self.0.attempt.task_id, status)?;
+        if let (Some(_), Some(provenance)) = (status, &self.provenance) {
+            provenance.run(conn)?;
         }
-        let (Some(_), Some(report)) = (status, &self.1) else { return Ok(status) };
+        if let (Some(status), Some(sequel)) = (status, &self.sequel) {
+            sequel.store(conn, &finish.attempt.task_id, status)?;
+        }
+        let (Some(_), Some(report)) = (status, &self.report) else { return Ok(status) };
         let run = AgentRun {
             answer: fit_optional(conn, report.run.answer.as_deref())?,
             subject: fit_optional(conn, report.run.subject.as_deref())?,
@@ -132,7 +154,7 @@ impl Operation for FinishWith {
             Conversation { directory, ..conversation.clone() }.store(conn)?;
         }
         if let Some((limits, why)) = &report.closes {
-            close_account(conn, limits, why, &run.task_id, self.0.at)?;
+            close_account(conn, limits, why, &run.task_id, finish.at)?;
             // A step of a flow may use an account that its task does not name. Only the limit makes the task wait.
             for name in limits {
                 add_limit(conn, std::slice::from_ref(&run.task_id), name)?;

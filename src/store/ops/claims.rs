@@ -318,6 +318,7 @@ impl<C: WithEvidence> Operation for StartTask<C> {
                 at: claim.at,
                 transition_id: &claim.transition_id,
                 kind: PlainKind::Claim { machine, lease },
+                provenance: None,
             },
         )
     }

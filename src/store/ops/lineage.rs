@@ -23,7 +23,7 @@ pub(super) struct Member {
     pub id: String,
     pub status: String,
     pub is_removed: bool,
-    created_at: f64,
+    pub created_at: f64,
     is_retried: bool,
 }
 

@@ -19,6 +19,7 @@ mod explain;
 mod gpus;
 mod holding;
 mod kept_leases;
+mod kept_runs;
 mod leases;
 mod limits;
 mod lineage;
@@ -43,6 +44,7 @@ mod overview;
 mod parked;
 mod pauses;
 mod probe_now;
+mod provenance;
 mod prune;
 mod questions;
 mod quotas;
@@ -51,6 +53,7 @@ mod report;
 mod results;
 mod retries;
 mod reviews;
+mod row_runs;
 mod running_edits;
 mod sandboxes;
 mod schedules;
@@ -99,8 +102,9 @@ pub(crate) use batches::{
     AppendBatch, BatchName, BatchRow, BatchedTask, Common, EndBatch, ForgetBatches, HaltBatch,
     ListUpdate, Member, PlacedBatch, SubmitBatch, Withdrawal, batch_beginning_with, batch_members,
     batch_names, batch_notification, batches_named, count_stored_members, due_batches,
-    find_batch_row, list_notes, member_ids, members_among, members_needing_attention,
-    open_failures, read_batch, recent_batches, similar_batches, wants_notification,
+    find_batch_row, is_appended, last_settings, list_notes, member_ids, members_among,
+    members_needing_attention, open_failures, read_batch, recent_batches, similar_batches,
+    wants_notification,
 };
 pub(crate) use bundles::{RecordImport, StoreBundle, find_bundle, unused_bundles};
 pub use cancelling::{Cancel, Cancelled};
@@ -127,6 +131,7 @@ pub use events::{RemoveEvents, change_mark, event_before, list_events, newest_ev
 pub use explain::{Beside, Circumstances, HoldingRun, SeeCircumstances, count_ahead, find_key};
 pub(crate) use gpus::{ReportGpus, list_gpus};
 pub(crate) use kept_leases::{HeldLease, held_leases};
+pub(crate) use kept_runs::kept_run;
 pub(crate) use leases::all_expired_leases;
 pub use leases::{
     Adopt, Counted, ExpiredLease, LowerLeases, Reap, Renew, expired_leases, running_of, see_task,
@@ -168,7 +173,8 @@ pub use overview::{
 pub(crate) use pauses::paused_scopes;
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
 pub(crate) use probe_now::ProbeNow;
-pub(crate) use prune::resize_cache;
+pub(crate) use provenance::{StoreCode, StoreProvenance, code_of_batches, provenance_of};
+pub(crate) use prune::{DropRows, PruneRows, RowFate, resize_cache};
 pub use prune::{Prune, Pruned, ended_tasks, restart_log, settled_notifications, whole_history};
 pub(crate) use questions::{unanswered, unanswered_since};
 pub(crate) use quotas::{RecordBill, RecordUsage, SetQuota, list_quotas};
@@ -184,6 +190,7 @@ pub(crate) use retries::{
     Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
 };
 pub(crate) use reviews::{SetNote, notes};
+pub(crate) use row_runs::{RowRuns, row_runs};
 pub(crate) use running_edits::{ExtendTimeouts, SetMaxParallel};
 pub(crate) use sandboxes::{
     FailedProbe, PauseTodo, ResumeTodo, failed_probe, has_waiting_items, sandboxed_items,
@@ -206,9 +213,7 @@ pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
 pub(crate) use submits::{SubmitInTurn, Turn, insert_together};
 pub(crate) use submitters::{newest_of, submitters_of};
 pub(crate) use task_pauses::{PauseTasks, task_pauses};
-pub(crate) use task_results::{
-    RowResults, changed_members, having_results, results_of, row_results, standing_in,
-};
+pub(crate) use task_results::{changed_members, having_results, results_of, standing_in};
 pub(crate) use tasks::recent_settings;
 pub use tasks::{
     AttemptCost, AttemptEnd, KeepHome, StoredSettings, StoredTask, find_settings, find_task,

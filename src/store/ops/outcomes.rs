@@ -122,6 +122,7 @@ impl Operation for Finish {
             at: self.at,
             transition_id: &self.transition_id,
             kind: PlainKind::Completion { attempt: self.attempt.attempt, reason, end },
+            provenance: None,
         })
     }
 

@@ -1,5 +1,9 @@
 //! Finding and removing tasks that have ended.
 
+mod keeping;
+
+pub(crate) use keeping::{DropRows, PruneRows, RowFate};
+
 use super::{
     Operation, Page, Position, batches, conversations, lineage, output_chunks, removed_costs,
 };
@@ -77,15 +81,18 @@ impl Operation for Prune {
     type Output = Pruned;
 
     fn run(&self, conn: &mut AnyConn) -> QueryResult<Pruned> {
-        with_large_cache(conn, |conn| self.remove(conn))
+        with_large_cache(conn, |conn| self.remove(conn, RowFate::Keep))
     }
 }
 
 impl Prune {
-    fn remove(&self, conn: &mut AnyConn) -> QueryResult<Pruned> {
+    fn remove(&self, conn: &mut AnyConn, fate: RowFate) -> QueryResult<Pruned> {
         let task_ids = ended(conn, &self.task_ids)?;
         if task_ids.is_empty() {
             return Ok(Pruned::default());
+        }
+        if fate == RowFate::Keep {
+            keeping::keep_runs(conn, &task_ids)?;
         }
         conversations::forget(conn, &task_ids)?;
         removed_costs::keep(conn, &task_ids)?;
@@ -130,6 +137,7 @@ impl Prune {
         output_chunks::forget(conn, &task_ids)?;
         lineage::forget_unused(conn, related)?;
         batches::forget_emptied(conn, &task_ids)?;
+        keeping::drop_rows(conn, &task_ids, fate)?;
         Ok(Pruned { tasks, history })
     }
 }

@@ -33,6 +33,10 @@ const CONTINUED: &str = "execution_target = 'local_worktree' AND EXISTS (
   WHERE own.task_id = schedule_runs.id AND reply.created_at > schedule_runs.created_at
     AND NOT EXISTS (SELECT 1 FROM leasehold_results WHERE task_id = reply.id AND merge_limit IS NOT NULL))";
 
+/// A task that was queued as the row of a batch, or as a retry of one.
+const IS_OF_BATCH: &str =
+    r#"coalesce(CAST(required_capabilities AS TEXT), '') LIKE '%"leasehold:batches"%'"#;
+
 /// A statement with the start of the period as `$1`, and then these values.
 macro_rules! bound {
     ($statement:expr, $since:expr, $values:expr) => {{
@@ -106,13 +110,14 @@ pub(crate) fn ended_since(
                    CASE WHEN id IN ('{done}') THEN 0 WHEN id IN ('{attention}') THEN 1 WHEN id IN ('{cancelled}') THEN 2
                         WHEN id IN ('{superseded}') THEN 3 WHEN id IN ('{omitted}') THEN 4
                         WHEN status = 'completed' AND NOT ({IS_WARNED})
-                          THEN CASE WHEN {CONTINUED} THEN 3 ELSE 0 END
+                          THEN CASE WHEN {CONTINUED} OR {IS_OF_BATCH} AND NOT ({NOT_RETRIED}) THEN 3 ELSE 0 END
                         WHEN NOT ({NOT_RETRIED}) OR {REPLIED_TO} THEN 3
                         WHEN status = 'cancelled' AND coalesce(status_reason_code, '') <> '{dependency_failed}' THEN 2
                         ELSE 1 END AS section,
                    CASE WHEN status_reason_code IN ('{question}', '{blocked}') THEN -1
                         WHEN EXISTS (SELECT 1 FROM leasehold_agent_runs WHERE task_id = schedule_runs.id) THEN 0
-                        WHEN EXISTS (SELECT 1 FROM leasehold_worktrees WHERE task_id = schedule_runs.id) THEN 0
+                        WHEN EXISTS (SELECT 1 FROM leasehold_worktrees WHERE task_id = schedule_runs.id
+                                     AND (branch IS NOT NULL OR is_committed = 0 OR NOT ({IS_OF_BATCH}))) THEN 0
                         WHEN status IN ('cancelled', 'skipped') THEN 2 ELSE 1 END AS preference
                  FROM schedule_runs
                  WHERE status IN ('completed', 'failed', 'timed_out', 'skipped', 'cancelled')

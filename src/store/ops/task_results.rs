@@ -2,19 +2,16 @@
 
 use std::collections::{HashMap, HashSet};
 
-use super::batches::Member;
-use super::lineage::{last_completed, latest, lineages, retries_among};
+use super::lineage::{last_completed, latest, lineages};
 use crate::domain::capability::has_metric;
 use crate::domain::json::{self, Value};
 use crate::domain::results::TaskResults;
-use crate::domain::settings::TaskSettings;
-use crate::domain::status::Status;
 use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, on, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::prelude::*;
 use crate::store::schema::leasehold_task_results::dsl;
-use crate::store::schema::{leasehold_batch_tasks, leasehold_tasks, schedule_runs};
+use crate::store::schema::{leasehold_batch_tasks, schedule_runs};
 use crate::store::sets::Ids;
 
 /// Replaces the results of a task. Without any, those of an earlier attempt go.
@@ -86,41 +83,6 @@ pub(crate) fn having_results(task_ids: Vec<String>) -> impl Query<Output = HashS
         let ids = Ids::new(conn, &task_ids);
         let rows = dsl::leasehold_task_results.select(dsl::task_id).filter(ids.have("task_id"));
         Ok(Kept(rows).load(conn)?.into_iter().collect())
-    })
-}
-
-/// The results, changes and earlier runs of batch rows, by task id.
-#[derive(Debug, Default)]
-pub(crate) struct RowResults {
-    pub results: HashMap<String, TaskResults>,
-    pub changes: HashMap<String, String>,
-    /// For a rerun that has not completed, the id of the last task of its row that did.
-    pub earlier: HashMap<String, String>,
-}
-
-/// Reads the results and the changes of these members, and of their earlier runs.
-pub(crate) fn row_results(members: &[Member]) -> impl Query<Output = RowResults> + use<> {
-    const IS_CHANGED: Condition = Condition(r#"CAST(settings AS TEXT) LIKE '%"changed=":%'"#);
-    let id = |member: &Member| member.task_id.clone();
-    let open = members.iter().filter(|member| member.status != Status::Completed.as_str());
-    let (all, open): (Vec<_>, Vec<_>) = (members.iter().map(id).collect(), open.map(id).collect());
-    query("read the results of a batch", move |conn| {
-        let (reruns, mut earlier) = (retries_among(conn, &open)?, HashMap::new());
-        for (id, lineage) in reruns.iter().zip(lineages(conn, &reruns)?) {
-            let completed = last_completed(&lineage).filter(|task| task.id != *id);
-            earlier.extend(completed.map(|task| (id.clone(), task.id.clone())));
-        }
-        let all: Vec<String> = all.iter().chain(earlier.values()).cloned().collect();
-        let ids = Ids::new(conn, &all);
-        let rows = leasehold_tasks::table
-            .select((leasehold_tasks::task_id, leasehold_tasks::settings.assume_not_null()))
-            .filter(ids.have("task_id"))
-            .filter(IS_CHANGED);
-        let rows: Vec<(String, JsonText)> = Kept(rows).load(conn)?;
-        let change =
-            |(id, text): (_, JsonText)| Some((id, TaskSettings::parse(&text.0).ok()?.changes()?));
-        let changes = rows.into_iter().filter_map(change).collect();
-        Ok(RowResults { results: results_of(all).run(conn)?, changes, earlier })
     })
 }
 

@@ -11,6 +11,7 @@ use leasehold::domain::notation::excerpt;
 use leasehold::domain::secret::{HIDDEN, is_secret, masked};
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::spec::Words;
+use leasehold::internal::with_row_files;
 use leasehold::types::{BatchRefusal, Parameters};
 use leasehold::{Error, NewTask};
 
@@ -156,6 +157,7 @@ impl Plan {
             }
         }
         let batch = context.attach(options.limited(NewBatch::of_commands(template, commands)?));
+        let batch = with_row_files(batch, Path::new(file).canonicalize().ok().as_slice());
         let mut plan =
             Plan { batch, limited: Vec::new(), labels: Labels::Lines { file: shown(file), lines } };
         plan.warn_of_devices();

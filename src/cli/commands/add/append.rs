@@ -1,8 +1,9 @@
 //! `--append` of `add` and `agent`.
 
+use std::io::{IsTerminal, stderr, stdin};
 use std::process::ExitCode;
 
-use leasehold::client::{Appended, NewBatch};
+use leasehold::client::{Appended, NewBatch, TaskRef};
 use leasehold::domain::status::Status;
 use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, Queue};
@@ -24,6 +25,7 @@ impl QueueOptions {
         mut batch: NewBatch,
         labels: &Labels,
     ) -> Result<ExitCode, Failure> {
+        self.confirm_lookalikes(&queue, &batch).await?;
         let appended = self.store_rows(&queue, &mut batch, labels).await?;
         if !self.follow && !out::is_terminal() {
             out::print(&format!("{}\n", appended.id))?;
@@ -44,6 +46,24 @@ impl QueueOptions {
             return self.finish(queue, &appended.id).await;
         }
         self.finish_rows(&queue, [unfinished_tasks(&appended), added].concat()).await
+    }
+
+    /// Asks a person before rows run that may be earlier ones in another notation. A script only gets the warning.
+    async fn confirm_lookalikes(&self, queue: &Queue, batch: &NewBatch) -> Result<(), Failure> {
+        if !(stdin().is_terminal() && stderr().is_terminal() && out::is_terminal()) {
+            return Ok(());
+        }
+        let (appended, _) = queue.preview_append(batch, self.batch.append_by.as_deref()).await?;
+        let Some(names) = TaskRef::list(&appended.lookalikes) else { return Ok(()) };
+        failure::say(&format!(
+            "some new rows differ from {names} only in notation or in an unused column"
+        ));
+        if failure::confirm("Queue them all the same?")? {
+            return Ok(());
+        }
+        Err(Failure::Refused(
+            "nothing was queued; add --by-value to compare numbers, booleans and dates by value, or --append-by to choose the columns".into(),
+        ))
     }
 
     /// Appends a batch with the environment of this shell.

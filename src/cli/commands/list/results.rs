@@ -8,15 +8,15 @@ use leasehold::domain::describe::quoted;
 use leasehold::domain::results::ResultColumn;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::{plural, short_id};
-use leasehold::internal::Comparison;
+use leasehold::internal::{Comparison, code_spread};
 use leasehold::types::Batch;
 
-use super::{List, Row, parameter};
+use super::{List, Row, parameter, provenance_columns};
 use crate::cli::args::selection;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::text;
 use crate::cli::output::tracker::Tracker;
-use crate::view::comparison::{INFERRED, INFERRED_MARK, durations, note_on};
+use crate::view::comparison::{INFERRED, INFERRED_MARK, durations, durations_of_runs, note_on};
 use crate::view::results::rounded;
 use crate::view::work::status_of;
 
@@ -26,6 +26,9 @@ pub(super) const READING: &str = "reading results";
 pub(super) async fn comparison(queue: &Queue, list: &List) -> Result<Comparison, Failure> {
     let mut comparison =
         Comparison::of(Vec::new(), &list.statuses, list.sort.as_deref().unwrap_or_default());
+    comparison.conditions.clone_from(&list.rows.conditions);
+    comparison.by_code = list.by_code.unwrap_or(!list.json && !list.csv);
+    comparison.by_value = list.by_value;
     let (submitter, mut others) = (list.submitter.filter(queue), Vec::new());
     for word in &list.tasks {
         let mut batches = list.submitter.batches(queue, std::slice::from_ref(word)).await?;
@@ -77,6 +80,9 @@ pub(super) async fn read(
     drop(tracker);
     let names: Vec<&String> = found.columns.iter().map(|column| &column.name).collect();
     explain(comparison, &names, found.inferred, found.unsearched);
+    if !names.is_empty() {
+        code_spread(&found).warning().inspect(|warning| failure::say(warning));
+    }
     if found.unranked > 0 && !names.is_empty() {
         let tasks = plural(found.unranked, "completed task");
         let name = comparison.sort.split(',').next().unwrap_or_default().trim_start_matches('-');
@@ -104,7 +110,8 @@ pub(super) fn explain(
             "--metric found no new value for {metric} in the log of an ended task"
         ));
     }
-    if names.is_empty() && comparison.statuses.is_empty() && comparison.metrics.is_empty() {
+    let is_narrowed = !comparison.statuses.is_empty() || !comparison.conditions.is_empty();
+    if names.is_empty() && !is_narrowed && comparison.metrics.is_empty() {
         let is_early = comparison.task_ids.is_empty()
             && comparison.batches.iter().all(|it| it.counts.completed == 0);
         failure::say(match is_early {
@@ -132,6 +139,7 @@ pub(super) async fn table(
     rows: &[Row],
     batches: &[Batch],
     results: &[ResultColumn],
+    has_mixed_code: bool,
 ) -> Result<String, Failure> {
     let column = |heading: &str, value: &dyn Fn(&Row) -> String| {
         (heading.to_owned(), rows.iter().map(value).collect::<Vec<_>>())
@@ -166,7 +174,11 @@ pub(super) async fn table(
         })
     }));
     let id = |row: &Row| compared(row).map_or(&row.task.id, |run| &run.task_id).clone();
-    let seconds = durations(queue, rows.iter().map(id).collect()).await?;
+    let single = rows.iter().filter(|row| row.place.is_none());
+    let mut seconds = durations(queue, single.map(id).collect()).await?;
+    seconds
+        .extend(durations_of_runs(queue, &Vec::from_iter(rows.iter().filter_map(compared))).await?);
+    columns.extend(provenance_columns(rows, BatchTask::compared, has_mixed_code));
     columns.push(column("TIME", &|row| {
         text::or_none(seconds.get(&id(row)).copied().map(text::length))
     }));

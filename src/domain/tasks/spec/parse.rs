@@ -78,8 +78,25 @@ impl Spec {
             return Ok(Spec { size_texts, ..Spec::read(&json::dumps(&rest), &rest)? });
         }
         let mut deserializer = serde_json::Deserializer::from_str(text);
-        serde_path_to_error::deserialize(&mut deserializer).map_err(|error| explain(&error, fields))
+        serde_path_to_error::deserialize(&mut deserializer).or_else(
+            |error| match with_whole_numbers(&error, fields) {
+                Some(fields) => Spec::read(&json::dumps(&fields), &fields),
+                None => Err(explain(&error, fields)),
+            },
+        )
     }
+}
+
+/// The fields with `3` in place of `3.0`, if the refused one has such a number. In a command, that number must keep its digits.
+fn with_whole_numbers(error: &PathError<serde_json::Error>, given: &Map) -> Option<Map> {
+    let Some(Segment::Map { key }) = error.path().iter().next() else { return None };
+    let mut fields = given.clone();
+    let numbers = match fields.get_mut(key)? {
+        Value::Array(items) => items.as_mut_slice(),
+        value => std::slice::from_mut(value),
+    };
+    let changed = numbers.iter_mut().map(Value::drop_zero_fraction).filter(|it| *it).count();
+    (changed > 0).then_some(fields)
 }
 
 fn explain(error: &PathError<serde_json::Error>, given: &Map) -> NewTaskRefusal {

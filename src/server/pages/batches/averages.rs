@@ -2,6 +2,7 @@
 
 use leasehold::domain::batch::Batch;
 use leasehold::domain::words::shortened;
+use leasehold::internal::{Comparison, Configurations};
 use maud::{Markup, html};
 
 use super::results::View;
@@ -24,16 +25,10 @@ pub(super) async fn section(
     let over: Vec<&str> = view.over.iter().flat_map(|over| over.split(',')).collect();
     let found = match view.over {
         None => Default::default(),
-        Some(names) => {
-            // The order is shared with the tasks, which can also be sorted by text and by the averaged parameters.
-            let averaged = |sort| web.averaged(vec![batch.clone()], &[], names, sort, PAGE);
-            match averaged(view.sort).await {
-                Ok(found) => found,
-                Err(_) => averaged(None).await?,
-            }
-        }
+        Some(names) => read(web, batch, view, names, PAGE).await?,
     };
-    let (all, columns) = (&found.configurations, columns_of(&found.configurations, false));
+    let all = &found.configurations;
+    let columns = columns_of(all, false, &found.code);
     let toggled = |name: &str| {
         let others = over.iter().copied().filter(|other| *other != name);
         let names = Vec::from_iter(others.chain((!over.contains(&name)).then_some(name))).join(",");
@@ -46,6 +41,7 @@ pub(super) async fn section(
             nav aria-label="Parameters to average over" {
                 span.soft { "Average over" }
                 @for name in &batch.columns { a href=(toggled(name)) aria-current=[over.contains(&name.as_str()).then_some("true")] { (harmless(name)) } }
+                @if view.over.is_some() { a.export href=(view.csv_url(&batch.id)) download { "CSV" } }
             }
             @if !all.is_empty() {
                 div.table tabindex="0" role="group" aria-label="Mean and standard deviation of each configuration" data-scroll {
@@ -65,10 +61,30 @@ pub(super) async fn section(
     })
 }
 
-fn label(heading: &str) -> String {
+/// The first `limit` configurations, with a line for each version of the code.
+pub(super) async fn read(
+    web: &Web,
+    batch: &Batch,
+    view: &View<'_>,
+    over: &str,
+    limit: u32,
+) -> Answer<Configurations> {
+    let mut comparison = Comparison::of(vec![batch.clone()], &[], view.sort.unwrap_or_default());
+    comparison.by_code = true;
+    if let Ok(found) = web.averaged(&comparison, over, limit).await {
+        return Ok(found);
+    }
+    // The order is shared with the tasks, which can also be sorted by text and by the averaged parameters.
+    comparison.sort.clear();
+    web.averaged(&comparison, over, limit).await
+}
+
+pub(super) fn label(heading: &str) -> String {
     match heading {
         "TIME" => "Duration".into(),
         "NOTE" => "Note".into(),
+        "CODE" => "Code".into(),
+        "PROGRAM" => "Program".into(),
         name => harmless(name),
     }
 }

@@ -1,5 +1,6 @@
 //! The results on the page of a batch: the headings that sort them, and their plot.
 
+use indexmap::IndexSet;
 use leasehold::client::BatchTask;
 use leasehold::domain::batch::Batch;
 use leasehold::domain::results::{ResultColumn, ResultColumns, number_in, text_of};
@@ -11,6 +12,7 @@ use crate::server::Web;
 use crate::server::pages::plot::{Point, scatter};
 use crate::server::pages::post::Fields;
 use crate::server::problem::Answer;
+use crate::view::code;
 use crate::view::comparison::{change_in_words, earlier_of};
 use crate::view::harmless::harmless;
 use crate::view::results::rounded;
@@ -40,6 +42,16 @@ impl<'a> View<'a> {
     }
 
     pub fn url(&self, batch_id: &str) -> String {
+        format!("/batches/{batch_id}{}", self.query())
+    }
+
+    /// Downloads the configurations if there are parameters to average over, and otherwise the tasks.
+    pub fn csv_url(&self, batch_id: &str) -> String {
+        let view = View { x: None, y: None, after: 0, ..*self };
+        format!("/batches/{batch_id}/results.csv{}", view.query())
+    }
+
+    fn query(&self) -> String {
         let after = (self.after > 0).then(|| self.after.to_string());
         let status = Some(self.status).filter(|status| !status.is_empty());
         let fields = [
@@ -54,7 +66,7 @@ impl<'a> View<'a> {
             Some(format!("{name}={}", utf8_percent_encode(value?, ESCAPED)))
         };
         let query = fields.into_iter().filter_map(field).collect::<Vec<_>>().join("&");
-        format!("/batches/{batch_id}{}{query}", if query.is_empty() { "" } else { "?" })
+        if query.is_empty() { query } else { format!("?{query}") }
     }
 
     /// A click sorts by the column, a result with its largest value first. Another click reverses the order.
@@ -95,7 +107,12 @@ impl Results {
         Ok(Results { columns: columns.columns(), completed })
     }
 
-    /// Plots a result against a parameter. The default is the sorted result, and the first parameter that varies.
+    /// The columns in which the `listed` tasks differ from each other or from the completed ones.
+    pub fn provenance(&self, listed: &[BatchTask]) -> Vec<code::Column> {
+        code::differing(self.completed.iter().chain(listed.iter().map(BatchTask::compared)), false)
+    }
+
+    /// Plots a result against a parameter. The default is the sorted result, or else the first of each that varies.
     pub fn plot(&self, batch: &Batch, view: &View<'_>) -> Markup {
         let number = |task: &BatchTask, name: &str| number_in(&text_of(task.results.get(name)?));
         let is_numeric = |column: &&ResultColumn| {
@@ -110,13 +127,23 @@ impl Results {
                 .windows(2)
                 .any(|two| two[0].parameters.get(*at) != two[1].parameters.get(*at))
         };
+        let has_spread = |column: &&&ResultColumn| {
+            let mut values = self.completed.iter().filter_map(|it| number(it, &column.name));
+            values.next().is_some_and(|first| values.any(|value| value != first))
+        };
+        let default = results.iter().find(has_spread).or(results.first());
         let x = batch.columns.iter().position(|name| Some(&**name) == view.x);
         let x = x.or_else(|| (0..batch.columns.len()).find(varies)).unwrap_or(0);
         let (Some(y), Some(parameter)) =
-            (called(view.y).or(called(sorted)).or(results.first()), batch.columns.get(x))
+            (called(view.y).or(called(sorted)).or(default), batch.columns.get(x))
         else {
             return html! { section data-part="plot" hidden {} };
         };
+        let versions: IndexSet<&str> =
+            self.completed.iter().filter_map(BatchTask::version).collect();
+        // That of the last row is usually the newest.
+        let current =
+            self.completed.iter().max_by_key(|task| task.number).and_then(BatchTask::version);
         let points: Vec<Point<'_>> = self
             .completed
             .iter()
@@ -127,12 +154,15 @@ impl Results {
                     format!("{}: {parameter} = {given}, {} = {value}", task.name(), y.heading);
                 about
                     .extend(change_in_words(task.changed.as_ref()).map(|note| format!("; {note}")));
+                about.extend(
+                    task.version().filter(|_| versions.len() > 1).map(|it| format!("; code {it}")),
+                );
                 Some(Point {
                     x: given,
                     y: number(task, &y.name)?,
                     about,
-                    is_hollow: task.changed.is_some(),
-                    link: format!("/tasks/{}", task.task_id),
+                    is_hollow: task.changed.is_some() || task.version() != current,
+                    link: (!task.is_removed).then(|| format!("/tasks/{}", task.task_id)),
                 })
             })
             .collect();
@@ -147,7 +177,9 @@ impl Results {
                     @for name in &batch.columns { (choice(name, parameter, View { x: Some(name), ..*view })) }
                 }
                 (scatter(&points, &format!("{} by {parameter}", y.heading)))
-                @if points.iter().any(|point| point.is_hollow) {
+                @if let Some(current) = current.filter(|_| versions.len() > 1) {
+                    p.soft { "Hollow points ran other code than " code { (harmless(current)) } ", or a changed command." }
+                } @else if points.iter().any(|point| point.is_hollow) {
                     p.soft { "Hollow points are changed rows, which may have run with other values." }
                 }
                 @if points.len() < batch.counts.completed {

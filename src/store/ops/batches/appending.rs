@@ -4,6 +4,9 @@ use super::ending::{locked, reopen};
 use super::lists::ListUpdate;
 use super::reading::{BatchRow, batch_members};
 use super::storing::SubmitBatch;
+use crate::domain::batch::Rules;
+use crate::domain::json;
+use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Query, lock_keys};
 use crate::store::ops::Operation;
 use crate::store::ops::limits::SetLimit;
@@ -20,6 +23,7 @@ pub(crate) struct AppendBatch {
     /// The ids of the batches that had the name when the rows were chosen.
     pub namesakes: Vec<String>,
     pub update: ListUpdate,
+    pub rules: Rules,
     /// When, in Unix seconds.
     pub at: f64,
 }
@@ -42,7 +46,11 @@ impl Operation for AppendBatch {
         if is_stored {
             self.update.store(conn, &self.id, self.at)?;
         }
-        let mark = (batches::appended_at.eq(self.at), batches::repository.eq(&self.repository));
+        let mark = (
+            batches::appended_at.eq(self.at),
+            batches::repository.eq(&self.repository),
+            batches::rules.eq(JsonText(json::dumps(&self.rules))),
+        );
         Ok(is_stored && diesel::update(batches::table.find(&self.id)).set(mark).execute(conn)? > 0)
     }
 }

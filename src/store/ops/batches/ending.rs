@@ -35,7 +35,8 @@ use crate::store::ops::work_items::work_items;
 use crate::store::prelude::*;
 use crate::store::schema::{
     dispatch_outbox, leasehold_batch_cancels, leasehold_batch_tasks as members,
-    leasehold_batches as batches, leasehold_task_pauses,
+    leasehold_batches as batches, leasehold_code as code, leasehold_kept_runs as kept_runs,
+    leasehold_task_pauses,
 };
 
 const FAILED: [Status; 2] = [Status::Failed, Status::TimedOut];
@@ -353,6 +354,13 @@ impl Operation for ForgetBatches {
     }
 }
 
+/// Whether a batch remembers its rows when its tasks are gone.
+pub(crate) fn is_appended(id: String) -> impl Query<Output = bool> {
+    query("find whether a batch was appended to", move |conn| {
+        Ok(appended_at(conn, &id).optional()?.flatten().is_some())
+    })
+}
+
 fn appended_at(conn: &mut AnyConn, id: &str) -> QueryResult<Option<f64>> {
     batches::table.find(id).select(batches::appended_at).first(conn)
 }
@@ -375,16 +383,31 @@ fn forget(conn: &mut AnyConn, mut ids: Vec<String>, before: f64) -> QueryResult<
         if !stored.is_empty() || appended_at(conn, &id)? >= Some(before) {
             continue;
         }
-        diesel::delete(members::table.filter(members::batch_id.eq(&id))).execute(conn)?;
-        diesel::delete(batches::table.find(&id)).execute(conn)?;
-        let keys = (0..=row.reopened).map(|reopened| notification_key(&id, reopened));
-        let settled = DispatchStatus::ALL.into_iter().filter(|status| status.is_settled());
-        let notifications: Vec<String> = dispatch_outbox::table
-            .select(dispatch_outbox::id)
-            .filter(dispatch_outbox::dedup_key.eq_any(keys))
-            .filter(dispatch_outbox::status.eq_any(settled.map(DispatchStatus::as_str)))
-            .load(conn)?;
-        remove_notifications(conn, &notifications)?;
+        delete(conn, &row)?;
     }
     Ok(())
+}
+
+/// Removes an ended batch whose rows were all forgotten.
+pub(in crate::store::ops) fn forget_if_empty(conn: &mut AnyConn, id: &str) -> QueryResult<()> {
+    let Some(row) = locked(conn, id)?.filter(|row| row.ended_at.is_some()) else { return Ok(()) };
+    if batch_members(id.to_owned(), Vec::new(), 0, 1).run(conn)?.is_empty() {
+        delete(conn, &row)?;
+    }
+    Ok(())
+}
+
+fn delete(conn: &mut AnyConn, BatchRow { id, reopened, .. }: &BatchRow) -> QueryResult<()> {
+    diesel::delete(members::table.filter(members::batch_id.eq(id))).execute(conn)?;
+    diesel::delete(kept_runs::table.filter(kept_runs::batch_id.eq(id))).execute(conn)?;
+    diesel::delete(code::table.filter(code::batch_id.eq(id))).execute(conn)?;
+    diesel::delete(batches::table.find(id)).execute(conn)?;
+    let keys = (0..=*reopened).map(|reopened| notification_key(id, reopened));
+    let settled = DispatchStatus::ALL.into_iter().filter(|status| status.is_settled());
+    let notifications: Vec<String> = dispatch_outbox::table
+        .select(dispatch_outbox::id)
+        .filter(dispatch_outbox::dedup_key.eq_any(keys))
+        .filter(dispatch_outbox::status.eq_any(settled.map(DispatchStatus::as_str)))
+        .load(conn)?;
+    remove_notifications(conn, &notifications).map(drop)
 }

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use diesel::dsl::{count_star, exists};
 
-use crate::domain::batch::{Batch, BatchCounts, seconds_left};
+use crate::domain::batch::{Batch, BatchCounts, Rules, seconds_left};
 use crate::domain::erased::Sort;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
@@ -408,7 +408,7 @@ pub(crate) fn members_among(
     })
 }
 
-/// A row of `leasehold_batches`, without the submitter.
+/// A row of `leasehold_batches`, without what few queries need.
 #[derive(Debug, Clone, Queryable, Selectable, Insertable)]
 #[diesel(table_name = batches, treat_none_as_default_value = false)]
 pub(crate) struct BatchRow {
@@ -426,4 +426,20 @@ pub(crate) struct BatchRow {
     pub reopened: i32,
     pub ended_at: Option<f64>,
     pub ended_as: Option<String>,
+    pub rules: Option<JsonText>,
+}
+
+impl BatchRow {
+    /// A batch of an earlier release has the default rules.
+    pub fn rules(&self) -> Rules {
+        self.rules.as_ref().and_then(|text| serde_json::from_str(&text.0).ok()).unwrap_or_default()
+    }
+}
+
+/// Reads the settings with which the last row of a batch was queued. They outlive its task.
+pub(crate) fn last_settings(id: String) -> impl Query<Output = Option<JsonText>> {
+    query("read the last settings of a batch", move |conn| {
+        let settings = batches::table.find(&id).select(batches::last_settings);
+        Ok(settings.first(conn).optional()?.flatten())
+    })
 }

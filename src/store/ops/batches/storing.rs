@@ -9,6 +9,7 @@ use diesel::sql_types::{Binary, Double, Nullable, Text};
 use super::lists::ListUpdate;
 use super::reading::BatchRow;
 use crate::domain::batch::task_name;
+use crate::store::columns::JsonText;
 use crate::store::encoding::fit;
 use crate::store::engine::{AnyConn, Evidence, on, with_large_cache};
 use crate::store::fragments::Kept;
@@ -155,6 +156,9 @@ impl SubmitBatch {
             }
             offset += chunk.tasks.len();
         }
+        let settings = self.tasks.last().map(|task| JsonText(task.common.settings.clone()));
+        let batch = leasehold_batches::table.find(&self.batch.id);
+        diesel::update(batch).set(leasehold_batches::last_settings.eq(settings)).execute(conn)?;
         let of_row = self.row_after.iter().map(Vec::as_slice).chain(repeat(&self.first.after[..]));
         let tasks = self.tasks.iter().zip(self.transition_ids.iter()).zip(of_row);
         let held = tasks.map(|((task, transition_id), after)| Held {

@@ -31,6 +31,9 @@ pub struct PlainChange<'a> {
     pub transition_id: &'a str,
     /// The change.
     pub kind: PlainKind<'a>,
+    /// What a completed attempt has started with, as JSON, unless that is stored already.
+    #[cfg_attr(not(feature = "postgres"), expect(dead_code))]
+    pub(crate) provenance: Option<&'a str>,
 }
 
 /// A claim or a completion.
@@ -96,10 +99,10 @@ static SQL: LazyLock<String> = LazyLock::new(|| {
   SELECT a.* FROM set_config('lock_timeout', '5000', true), unnest(
     (SELECT $1::text[]), $2::text[], $3::float8[], $4::text[], $5::text[], $6::float8[], $7::int[], $8::text[], $9::text[], $10::text[],
     $11::int[], $12::float8[], $13::float8[], $14::bigint[], $15::int[], $16::bigint[], $17::bigint[], $18::float8[],
-    $19::text[], $20::bytea[], $21::bytea[]
+    $19::text[], $20::bytea[], $21::bytea[], $22::text[]
   ) AS a (run_id, transition_id, moment, owner, machine, lease, attempt, code, summary, ended_by,
     core_dumped, user_seconds, system_seconds, max_rss_kib, leftovers, input_tokens, output_tokens, cost_usd,
-    host, stdout, stderr)
+    host, stdout, stderr, provenance)
   LIMIT (SELECT cardinality($1::text[]))
 ), held AS MATERIALIZED (
   SELECT a.*, a.attempt IS NULL AS is_claim FROM asked AS a CROSS JOIN LATERAL (
@@ -141,6 +144,9 @@ static SQL: LazyLock<String> = LazyLock::new(|| {
 ), outputs AS (
   INSERT INTO leasehold_outputs (task_id, attempt, host, stdout, stderr)
   SELECT run_id, attempt, host, stdout, stderr FROM changed WHERE host IS NOT NULL
+), provenance AS (
+  INSERT INTO leasehold_provenance (task_id, attempt, facts)
+  SELECT run_id, attempt, provenance::json FROM changed WHERE provenance IS NOT NULL ON CONFLICT DO NOTHING
 )
 SELECT c.transition_id, c.lease_attempts, c.args, t.task_id IS NOT NULL AS has_settings, t.settings, t.variables, t.stdin,
   t.cancel_requested_at, t.wake_at, t.expires_at, coalesce(t.failures, 0) AS failures, t.name
@@ -219,7 +225,8 @@ pub(crate) fn make_plain_changes(
         )))
         .bind::<Array<Nullable<Binary>>, _>(of_end!(|(.., end)| Some(
             end.output.as_ref()?.stderr.as_slice()
-        )));
+        )))
+        .bind::<Array<Nullable<Text>>, _>(column!(|change| change.provenance));
     let rows: Vec<Row> = Kept(statement).load(conn)?;
     let made = |row: Row| {
         let settings = row.has_settings.then(|| row.settings.read());

@@ -1,20 +1,20 @@
-//! `leasehold list --csv`.
+//! A row for each task.
 
 use std::collections::{HashMap, HashSet};
 
 use indexmap::IndexSet;
-use leasehold::Queue;
 use leasehold::client::{BatchTask, TaskSummary};
 use leasehold::domain::results::{ResultColumn, ResultColumns, text_of};
+use leasehold::internal::pruned_task;
 use leasehold::store::Run;
 use leasehold::types::Batch;
+use leasehold::{Error, Queue};
 
-use super::is_placed;
-use crate::cli::output::failure::Failure;
-use crate::cli::output::spreadsheet::Spreadsheet;
-use crate::cli::output::text::exact_time;
-use crate::view::comparison::earlier_of;
+use super::unique;
+use crate::view::comparison::{earlier_of, is_placed};
+use crate::view::spreadsheet::Spreadsheet;
 use crate::view::tasks::{command_of, duration_of, outcome_of};
+use crate::view::times::exact_time;
 
 type Column = (&'static str, fn(&Run, &TaskSummary) -> Option<String>);
 
@@ -52,24 +52,34 @@ const TRAILING: &[RowColumn] = &[
 const INFERRED: RowColumn =
     ("results_inferred", |row| row.compared().is_inferred.then(|| "true".into()));
 
-/// The last columns of every export. New ones go to the end, since scripts rely on the positions.
+/// These follow in every export.
 const USAGE: &[Column] = &[
     ("total_seconds", |_, summary| summary.usage.total_seconds.map(|it| format!("{it:.3}"))),
     ("cpu_seconds", |_, summary| summary.usage.cpu_seconds.map(|it| format!("{it:.3}"))),
     ("peak_memory_kib", |_, summary| summary.usage.peak_memory_kib.map(|it| it.to_string())),
 ];
 
-/// Prints the tasks with the parameters and results of their `rows`. The `batches` that were named have their columns even
+/// The last columns of an export with tasks of batches.
+const PROVENANCE: &[RowColumn] = &[
+    ("code", |row| row.compared().code.clone()),
+    ("commit", |row| row.compared().provenance.as_ref()?.commit.clone()),
+    ("changes", |row| row.compared().provenance.as_ref()?.changes.clone()),
+    ("program", |row| row.compared().provenance.as_ref()?.program.clone()),
+    ("gpus", |row| Some(row.compared().provenance.as_ref()?.gpus.join(","))),
+    ("removed", |row| row.is_removed.then(|| "true".into())),
+];
+
+/// Lists the tasks with the parameters and results of their `rows`. The `batches` that were named have their columns even
 /// without tasks.
 ///
 /// The `leading` results follow the parameters. Without them, the results follow the other columns, whose positions are released.
-pub(super) async fn print(
+pub(crate) async fn sheet(
     queue: &Queue,
     tasks: &[Run],
     rows: &HashMap<String, BatchTask>,
     batches: &[Batch],
     leading: Option<Vec<ResultColumn>>,
-) -> Result<(), Failure> {
+) -> Result<Spreadsheet, Error> {
     let ids: Vec<String> = tasks.iter().map(|task| task.id.clone()).collect();
     let mut task_names = queue.names(&ids).await?;
     let usage = queue.usage(tasks).await?;
@@ -82,6 +92,7 @@ pub(super) async fn print(
     }
     let (leading, following) = (leading.unwrap_or_default(), following.columns());
     let trailing = if placed > 0 || !batches.is_empty() { TRAILING } else { &[] };
+    let provenance = if trailing.is_empty() { &[] } else { PROVENANCE };
     // An export of single tasks has none of those columns, but must still mark its inferred results.
     let needs_mark = trailing.is_empty() && listed().any(|row| row.is_inferred);
     let mark = needs_mark.then_some(INFERRED);
@@ -99,14 +110,16 @@ pub(super) async fn print(
     columns.extend(hosts.is_some().then_some(HOST));
     let mut hosts = hosts.into_iter().flatten();
 
-    let mut sheet = Spreadsheet::new();
+    let mut sheet = Spreadsheet::default();
     let mut headings = headings(&names, &leading, &columns);
     let mut taken = headings.iter().map(|heading| heading.to_lowercase()).collect();
     let last = trailing.iter().map(|it| it.0).chain(USAGE.iter().map(|it| it.0));
     let last = last.chain(mark.map(|it| it.0));
     let last = Vec::from_iter(last.map(|heading| unique(&mut taken, "task_", heading)));
     headings.extend(following.iter().map(|it| unique(&mut taken, "result_", &it.heading)));
-    sheet.add_row(headings.into_iter().chain(last))?;
+    headings.extend(last);
+    headings.extend(provenance.iter().map(|(heading, _)| unique(&mut taken, "task_", heading)));
+    sheet.add_row(headings.into_iter());
     for task in tasks {
         let mut summary = TaskSummary::default();
         summary.name = task_names.remove(&task.id);
@@ -114,6 +127,10 @@ pub(super) async fn print(
         summary.host = hosts.next().flatten();
         summary.usage = usage.get(&task.id).copied().unwrap_or_default();
         summary.started_at = summary.usage.started_at;
+        let row = rows.get(&task.id);
+        if let Some(pruned) = row.and_then(pruned_task) {
+            summary = pruned.summary;
+        }
         let values = names.iter().map(|name| {
             parameters_of(task)
                 .iter()
@@ -121,17 +138,16 @@ pub(super) async fn print(
                 .map(|(_, value)| value.clone())
         });
         let facts = columns.iter().map(|(_, value)| value(task, &summary));
-        let row = rows.get(&task.id);
         let result = |it: &ResultColumn| row?.compared().results.get(&it.name).map(text_of);
         let cells = values.chain(leading.iter().map(result)).chain(facts);
         let cells = cells
             .chain(following.iter().map(result))
             .chain(trailing.iter().map(|(_, value)| value(row?)))
             .chain(USAGE.iter().map(|(_, value)| value(task, &summary)))
-            .chain(mark.iter().map(|(_, value)| value(row?)));
-        sheet.add_row(cells.map(Option::unwrap_or_default))?;
+            .chain(mark.iter().chain(provenance).map(|(_, value)| value(row?)));
+        sheet.add_row(cells.map(Option::unwrap_or_default));
     }
-    sheet.print()
+    Ok(sheet)
 }
 
 /// A parameter or a result with the name of one of our columns gets a prefix. Spreadsheets ignore the case of headings.
@@ -150,13 +166,4 @@ fn headings(
     let mut headings: Vec<String> = names.iter().map(heading).collect();
     headings.extend(results.iter().map(|result| unique(&mut taken, "result_", &result.heading)));
     headings.into_iter().chain(ours()).collect()
-}
-
-/// Adds the prefix until the heading is not among those `taken`, which are in lower case.
-pub(super) fn unique(taken: &mut HashSet<String>, prefix: &str, heading: &str) -> String {
-    let mut heading = heading.to_owned();
-    while !taken.insert(heading.to_lowercase()) {
-        heading.insert_str(0, prefix);
-    }
-    heading
 }
