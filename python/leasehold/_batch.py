@@ -10,6 +10,9 @@ from ._options import Status
 # The values of a grid are iterables, but mypy infers `object` for lists of different types.
 Each: TypeAlias = Mapping[str, object] | Iterable[Mapping[str, object]]
 
+# The fields of a configuration that give way to a parameter with their name.
+_LAST = ("diverged", "code", "programs")
+
 
 class BatchCounts(TypedDict):
     """The tasks of a batch by status. The latest retry of a task stands for it. ``failed`` includes timeouts."""
@@ -59,17 +62,27 @@ class Batch(_Changes):
     ended_at: str | None
 
 
+class _Provenance(TypedDict):
+    commit: str | None
+    changes: str | None
+    program: str | None
+    gpus: list[str]
+
+
 class _EarlierRun(TypedDict):
     id: str
     results: dict[str, float | str | bool]
     changed: str | None
     results_inferred: bool
+    code: str | None
+    provenance: _Provenance | None
 
 
 class BatchPlace(TypedDict):
     """The batch of a task, with the task's number and parameters.
 
     ``changed`` is what a retry or an edit has changed. ``earlier`` is the last completed run, while a rerun has not completed.
+    ``code`` is the version of the code that it ran, and ``removed`` says that its task was pruned.
     """
 
     id: str
@@ -79,6 +92,9 @@ class BatchPlace(TypedDict):
     changed: str | None
     results_inferred: bool
     earlier: _EarlierRun | None
+    code: str | None
+    provenance: _Provenance | None
+    removed: bool
 
 
 def flat_row(task: Mapping[str, Any]) -> dict[str, Any]:
@@ -95,6 +111,8 @@ def flat_row(task: Mapping[str, Any]) -> dict[str, Any]:
         "changed": run.get("changed"),
         "results_from": earlier and earlier["id"],
         "results_inferred": run.get("results_inferred"),
+        "code": run.get("code"),
+        "removed": place.get("removed"),
     }
     _add(row, "param_", place.get("parameters", {}))
     _add(row, "result_", results)
@@ -105,11 +123,13 @@ def flat_row(task: Mapping[str, Any]) -> dict[str, Any]:
 def flat_configuration(configuration: Mapping[str, Any]) -> dict[str, Any]:
     """Returns the counts, the parameters and the statistics of a configuration in one dict."""
     row = {"n": configuration["count"]}
-    row |= {name: it for name, it in configuration.items() if name not in ("count", "parameters", "results")}
+    apart = ("count", "parameters", "results", *_LAST)
+    row |= {name: it for name, it in configuration.items() if name not in apart}
     _add(row, "param_", configuration["parameters"])
     for name, of in configuration["results"].items():
         statistics = {"mean": of["mean"], "std": of["std"], "n": of["count"]}
         _add(row, "result_", {f"{name}_{part}": value for part, value in statistics.items()})
+    _add(row, "task_", {name: configuration[name] for name in _LAST if name in configuration})
     return row
 
 

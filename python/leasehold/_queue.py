@@ -284,7 +284,8 @@ class Queue:
         halt_after: int | None = None,
         stagger: Duration | None = None,
         append: bool = False,
-        append_by: str | None = None,
+        append_by: str | Iterable[str] | None = None,
+        by_value: bool | None = None,
         in_order: bool | None = None,
         **task: Unpack[TaskFields],
     ) -> Batch:
@@ -295,13 +296,15 @@ class Queue:
         value and ``{index}`` by the number of the task. A bool becomes ``true`` or ``false``, and None is empty.
 
         ``append`` adds only the rows that the batch with this ``name`` lacks, and ``affected`` counts them. With ``append_by``,
-        a row is known by that column alone. ``in_order`` starts each task when the one before is merged.
+        a row is known by those columns alone. With ``by_value``, which the batch remembers, ``1e-3`` is the same as ``0.001``.
+        ``in_order`` starts each task when the one before is merged.
         """
         of_batch = {"max_parallel": max_parallel, "halt_after": halt_after, "stagger": stagger}
-        body = _body({**task, "command": command, "in_order": in_order, **of_batch})
+        body = _body({**task, "command": command, "in_order": in_order, "by_value": by_value, **of_batch})
         body["each"] = parameters(each)
         if append or append_by is not None:
-            return cast(Batch, self._ask("POST", "/batches", {**body, "append": True, "append_by": append_by}))
+            columns = append_by if append_by is None or isinstance(append_by, str) else ",".join(append_by)
+            return cast(Batch, self._ask("POST", "/batches", {**body, "append": True, "append_by": columns}))
         return cast(Batch, self._ask("POST", "/batches", body, None if _has_key(body) else _new_key()))
 
     def batch(self, batch: str | Batch) -> Batch:
@@ -317,6 +320,7 @@ class Queue:
         batch: str | Batch | Iterable[str | Batch],
         *,
         over: str | Iterable[str] | None = None,
+        by_code: bool = False,
         sort: str | None = None,
         limit: int | None = None,
     ) -> builtins.list[dict[str, Any]]:
@@ -325,18 +329,26 @@ class Queue:
         ``sort="-acc"`` puts the largest ``acc`` first. The rows suit ``pandas.DataFrame``: NaN is a float, and parameters are
         text. A name that is taken gets the prefix ``param_`` or ``result_``. A row has ``changed``, ``results_from`` or
         ``results_inferred`` if its command was changed, its rerun has not completed, or its last line was not JSON.
+        ``code`` is the version of the code that it ran, and ``removed`` marks a row whose task was pruned.
 
         With ``over="seed"``, each row is a configuration, with fields such as ``acc_mean``, ``acc_std``, ``n`` and ``runs``.
+        Its ``code`` lists the versions that it mixes, unless ``by_code`` gives each a row of its own.
         """
         several = task_ids(batch)
         batch = task_id(batch) if several is None else ",".join(several)
         if over is not None:
             names = over if isinstance(over, str) else ",".join(over)
             fields = _body({"over": names, "sort": sort, "limit": max(1, min(MAX_ROWS, limit or MAX_ROWS))})
+            if by_code:
+                fields["by_code"] = "true"
             found = self._ask("GET", f"/batches/{quote(batch, '')}/results?{urlencode(fields)}")
+            if found.get("mixing"):
+                advice = "different versions of the code are averaged together; pass by_code=True"
+                logging.getLogger("leasehold").warning("leasehold: %s", advice)
             return [flat_configuration(it) for it in found["configurations"][:limit]]
         size = MAX_PAGE_SIZE if limit is None else max(1, min(MAX_PAGE_SIZE, limit))
-        query = _body({"batch": batch, "sort": sort, "limit": size})
+        # With a sort, even an empty one, the server includes the pruned rows.
+        query = _body({"batch": batch, "sort": sort or "", "limit": size})
         return [flat_row(task) for task in islice(self._tasks(self._page(query), query), limit)]
 
     def submit_many(self, tasks: Iterable[Mapping[str, Any]]) -> builtins.list[str]:
