@@ -317,7 +317,7 @@ impl ExecutorActor {
         self.enforce_idle_timeout(idle, ctx);
     }
 
-    /// Stores the provenance soon, so that a worker which adopts the task need not know it. Until then, the outcome takes it along.
+    /// Stores the provenance early, since a worker that adopts the task would not know it. A short task stores it with its outcome.
     fn keep_provenance(&mut self, provenance: &Provenance, ctx: &mut Context<Self>) {
         let write = StoreProvenance::new(self.attempt.clone(), provenance);
         self.belongings.provenance = Some(write.clone());

@@ -47,7 +47,7 @@ pub struct Removable {
     pub skipped: Vec<LeftOut>,
     /// What becomes of their rows in batches.
     fate: RowFate,
-    /// The ids of tasks that are gone already, and whose rows get that fate too.
+    /// Tasks that were removed earlier, and whose rows are treated in the same way.
     pruned_rows: Vec<String>,
 }
 

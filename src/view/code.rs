@@ -31,7 +31,7 @@ fn gpus_of(provenance: &Provenance) -> Option<String> {
     Some(provenance.gpus.join(",")).filter(|all| !all.is_empty())
 }
 
-/// What one task has started with, as labelled facts.
+/// The provenance of one task, as labelled facts.
 pub(crate) fn facts_of(ran: &RanCode) -> [(&'static str, Option<String>); 4] {
     let Provenance { commit, changes, program, .. } = &ran.provenance;
     let edits = if changes.is_some() { " with uncommitted changes" } else { "" };

@@ -32,7 +32,7 @@ pub(crate) struct Caveats {
     pub earlier: Option<EarlierRun>,
     /// The version of the code that it ran, such as 3f9a21c or 3f9a21c+edits. Rows that ran the same code have the same one.
     pub code: Option<String>,
-    /// What its latest attempt has started with. null before its start, for a coding agent, and if an older worker ran it.
+    /// The code, program and GPUs of its latest attempt. null before its start, for a coding agent, and if an older worker ran it.
     pub provenance: Option<Provenance>,
     /// Whether its task was pruned. It then has no command, settings or output.
     pub removed: bool,
@@ -52,7 +52,7 @@ pub(crate) struct EarlierRun {
     pub results_inferred: bool,
     /// The version of the code that it ran.
     pub code: Option<String>,
-    /// What it has started with.
+    /// Its commit, changes, program and GPUs.
     pub provenance: Option<Provenance>,
 }
 

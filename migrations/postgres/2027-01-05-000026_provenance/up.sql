@@ -1,4 +1,4 @@
--- What an attempt of a batch's task has started with: its commit, its program and its GPUs.
+-- The commit, program and GPUs that each attempt of a batch's task ran with.
 CREATE TABLE leasehold_provenance (
   task_id TEXT COLLATE "C" NOT NULL REFERENCES schedule_runs(id) ON DELETE CASCADE,
   attempt INTEGER NOT NULL,

@@ -85,7 +85,7 @@ pub(crate) struct Belongings {
     traits: Option<Traits>,
     /// When this worker started the attempt.
     begun: Option<Instant>,
-    /// Present while it is not stored.
+    /// The provenance, if it has not been stored yet.
     pub provenance: Option<StoreProvenance>,
 }
 

@@ -1,4 +1,4 @@
-//! Finds out what an attempt of a batch's task starts with. A task runs even if its code cannot be recorded.
+//! Records the code, program and GPUs of a row when it starts. A task runs even if its code cannot be recorded.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -91,7 +91,7 @@ async fn look_up(services: Arc<Services>, lookup: Lookup) -> Result<Site, String
     site.await.map_err(|error| error.to_string())
 }
 
-/// Reads the code, and stores it for its batch unless that has the `previous` state still.
+/// Reads the code, and stores it for the batch if it has changed since `previous`.
 async fn record(
     services: Arc<Services>,
     source: Source,

@@ -9,11 +9,11 @@ use futures_util::FutureExt;
 use futures_util::future::{LocalBoxFuture, Shared};
 
 const GOOD_FOR: Duration = Duration::from_secs(1);
-/// An older answer is not even passed on to the next question.
+/// Older answers are dropped.
 const KEPT_FOR: Duration = Duration::from_secs(600);
 const MAX_ANSWERS: usize = 100;
 
-/// All who ask the same question within a second share one answer, also while it is on its way.
+/// Callers that ask the same question within a second share one answer, even if it is still being computed.
 pub(crate) struct Recent<K, V>(RefCell<HashMap<K, Asked<V>>>);
 
 struct Asked<V> {

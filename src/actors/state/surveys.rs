@@ -36,7 +36,7 @@ pub(crate) struct Site {
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) struct Source {
     pub batch_id: String,
-    /// The bits of their time in the queue. A later submit or retry must see an edit that came just before it.
+    /// When they were queued, as the bits of the float. A later submit or retry needs a new scan, to see the edits made just before it.
     pub queued_at: Option<u64>,
     pub checkout: Checkout,
 }

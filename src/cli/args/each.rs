@@ -208,7 +208,7 @@ fn say_if_unrecorded(batch: &NewBatch, said: &Said) {
                 "the code of these rows is not recorded, since this directory has no git commit",
             );
         }
-        // These rows get a commit that does not have what they run, so it is said each time.
+        // Warn every time: the recorded commit lacks the script that these rows run.
         Some(Unrecorded::Untracked(file)) => {
             failure::warn(&format!(
                 "edits to {file} are not recorded with the results until you `git add` it"

@@ -162,7 +162,7 @@ async fn removable(queue: &Queue, tasks: &Selection, forgets: bool) -> Result<Re
     selection::explained(queue, found).await
 }
 
-/// The count of removed tasks leaves out the rows that had none.
+/// Rows whose tasks were already gone are not counted as removed tasks.
 fn say_fate_of_pruned_rows(removable: &Removable, forgets: bool, is_dry_run: bool) {
     let count = count_pruned_rows(removable);
     let verb = match (forgets, is_dry_run) {
@@ -201,9 +201,10 @@ impl Prune {
         let tracker = Tracker::of_change("removing", "removed");
         queue = tracker.on(&queue);
         let is_narrowed = !self.tasks.is_empty() || self.submitter.filter(&queue).is_some();
-        let mut removable = match is_narrowed {
-            true => removable(&queue, &tasks, self.forget).await?,
-            false => queue.prunable(&pruning).await?,
+        let mut removable = if is_narrowed {
+            removable(&queue, &tasks, self.forget).await?
+        } else {
+            queue.prunable(&pruning).await?
         };
         // These get lines of their own below.
         removable

@@ -167,7 +167,7 @@ impl Retry {
         Ok(code)
     }
 
-    /// Whoever selects rows by a result or by their code means rows that have run, whatever their end.
+    /// A condition on a result or on the code also selects completed rows, not just failed ones.
     fn statuses_in(&self, batches: &[Batch]) -> Vec<Status> {
         let is_parameter =
             |name: &str| batches.iter().flat_map(|it| &it.columns).any(|it| it == name);
@@ -248,7 +248,7 @@ impl Retry {
     }
 }
 
-/// A removed task has no command left to repeat. Without `statuses`, the failures are meant.
+/// A removed task has no command left to repeat. If `statuses` is empty, this looks at the failed rows.
 async fn say_if_removed(
     queue: &Queue,
     batch: &Batch,

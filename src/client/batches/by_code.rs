@@ -9,7 +9,7 @@ use crate::domain::results::versions::Versions;
 /// The rows of one line in a table of configurations.
 pub(super) struct Line<'a> {
     pub rows: Vec<&'a BatchTask>,
-    /// How many other rows have failed on its code, and were then retried on another. Without them, the one lucky seed of a
+    /// How many other rows failed on this version and were then retried on a later one. Without them, the one lucky seed of a
     /// broken version would rank first.
     pub moved_failures: usize,
 }

@@ -14,7 +14,7 @@ use crate::off_thread::off_thread;
 use crate::store::ops::{code_of_batches, find_batch_row, kept_run, provenance_of};
 use crate::worktree::code::{Patches, Unrecorded, unrecorded, unrecorded_in_worktree, versions_of};
 
-/// Stands for the code of a run that has none recorded, beside runs that have.
+/// The label of a run whose code was not recorded, when that of other runs was.
 pub(super) const UNKNOWN_CODE: &str = "unknown";
 
 /// The versions of the code among some rows.
@@ -45,7 +45,7 @@ impl CodeSpread {
         self.names.len() > 1
     }
 
-    /// What the reader of a ranking must know, if the code differs.
+    /// The warning to show with a ranking that mixes versions.
     pub fn warning(&self) -> Option<String> {
         let count = self.names.iter().filter(|name| *name != UNKNOWN_CODE).count();
         match listed(&self.files) {
@@ -70,7 +70,7 @@ impl BatchTask {
 pub struct RanCode {
     /// The id of the task.
     pub task_id: String,
-    /// What it has started with.
+    /// Its commit, changes, program and GPUs.
     pub provenance: Provenance,
     /// The name of its version.
     pub version: Option<String>,

@@ -81,7 +81,7 @@ pub struct Configuration {
     /// The durations of those that were pruned.
     #[serde(skip)]
     pub pruned_seconds: Vec<f64>,
-    /// Whether each run that has ended has worked. If not, its means are only those of the survivors.
+    /// Whether every finished run succeeded. If not, the means cover only the survivors.
     #[serde(skip)]
     is_sound: bool,
 }

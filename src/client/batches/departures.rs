@@ -18,7 +18,7 @@ use crate::store::ops::{
 use crate::worktree::code::{Filters, Scan, root_of};
 
 impl Queue {
-    /// The settings of the row that follows the number `after`. If its task is gone, those of the batch's last row stand in.
+    /// The settings of the row after the number `after`. If its task was removed, returns the copy that the batch keeps.
     pub(super) async fn settings_of_row(
         &self,
         batch_id: &str,

@@ -82,7 +82,7 @@ impl<'a> Groups<'a> {
         self.runs.entry(key).or_default().push((row, varied));
     }
 
-    /// The rows of each configuration, with what was changed in it.
+    /// The rows of each configuration, and the change that a retry or an edit made to them, if any.
     pub fn configurations(&self) -> impl Iterator<Item = (Vec<&BatchTask>, Option<&String>)> {
         self.runs.iter().flat_map(|(key, runs)| {
             let parts = split_repeats(without_respellings(runs));
@@ -104,10 +104,10 @@ impl Queue {
         let is_known =
             |name: &String| of_row.contains(name) || kept.contains_key(name) || is_secret(name);
         let own = Vec::from_iter(kept.iter().filter(|(name, _)| !of_row.contains(name)));
-        Ok(match settings.env.keys().all(is_known) {
-            true => format!("{:?}", (&batch.description, &settings.cwd, own)),
-            false => batch.id.clone(),
-        })
+        if !settings.env.keys().all(is_known) {
+            return Ok(batch.id.clone());
+        }
+        Ok(format!("{:?}", (&batch.description, &settings.cwd, own)))
     }
 }
 

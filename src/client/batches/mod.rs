@@ -79,7 +79,7 @@ pub struct BatchTask {
     pub changed: Option<String>,
     /// The last task of this row that completed, if this one is a rerun that has not.
     pub earlier: Option<Box<BatchTask>>,
-    /// What its latest attempt has started with. `None` before its start, for a coding agent, and if an older worker ran it.
+    /// The code, program and GPUs of its latest attempt. `None` before its start, for a coding agent, and if an older worker ran it.
     pub provenance: Option<Provenance>,
     /// The version of the code that it ran, such as `3f9a21c` or `3f9a21c+edits`. Rows that ran the same code have the same one,
     /// even if their commits differ in documentation.
@@ -110,7 +110,7 @@ impl BatchTask {
         self.earlier.as_deref().filter(|earlier| !earlier.results.is_empty()).unwrap_or(self)
     }
 
-    /// Whether it has run to an end, and has left what it knew. A cancelled run says nothing about its parameters.
+    /// Whether the run completed or failed, and we still have its record. Cancelled runs do not count.
     fn has_outcome(&self) -> bool {
         let is_known = !self.is_removed || self.remains.is_some();
         is_known && (self.status == Some(Status::Completed) || is_failure(self.status))

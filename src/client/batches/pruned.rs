@@ -13,7 +13,7 @@ use crate::store::{JsonText, Run};
 /// Stands in for a pruned task in a list of results. It has no command, settings or output.
 #[derive(Debug, Clone)]
 pub struct PrunedTask {
-    /// What is known of its row in `schedule_runs`.
+    /// The task, rebuilt from the fields that the prune kept.
     pub task: Run,
     /// Its name and its duration.
     pub summary: TaskSummary,

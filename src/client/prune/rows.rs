@@ -25,7 +25,7 @@ pub fn count_pruned_rows(removable: &Removable) -> usize {
     removable.pruned_rows.len()
 }
 
-/// Names the batches whose results the removal deletes: by their name, or because no append has made them remember their rows.
+/// Lists the batches that lose their results: those removed by name, and those that were never appended to.
 ///
 /// # Errors
 /// [`Error::Store`] when the store cannot be read.

@@ -1,4 +1,4 @@
-//! What an attempt has started with: its code, its program and its GPUs.
+//! The code, program and GPUs that an attempt ran with.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::domain::text::json::{Map, Value};
 
-/// What an attempt of a batch's task has started with.
+/// The code, program and GPUs of a row, recorded when its attempt starts.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]

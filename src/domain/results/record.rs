@@ -24,7 +24,7 @@ pub(crate) struct RunRecord {
     pub remains: Option<Remains>,
 }
 
-/// What the rows of a task have said about it, before they were pruned. Times are in Unix seconds.
+/// The fields of a task that are kept after it is pruned. Times are in Unix seconds.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Remains {

@@ -3,7 +3,8 @@
 /// Whether a glob pattern matches the whole name.
 pub(crate) fn matches(pattern: &[char], name: &str) -> bool {
     let name: Vec<char> = name.chars().collect();
-    let (mut p, mut n) = (0, 0);
+    let mut p = 0;
+    let mut n = 0;
     // Only the last `*` ever needs to take more, which keeps the time quadratic.
     let mut last_star = None;
     while n < name.len() {
@@ -30,7 +31,8 @@ fn matches_one(pattern: &[char], c: char) -> Option<usize> {
     // As in a shell, a `]` at the start belongs to the set, and a `[` that is never closed is an ordinary character.
     let end = (first == '[').then(|| (start + 1..pattern.len()).find(|at| pattern[*at] == ']'));
     let Some(end) = end.flatten() else { return (first == '?' || first == c).then_some(1) };
-    let (mut set, mut is_in_set) = (&pattern[start..end], false);
+    let mut set = &pattern[start..end];
+    let mut is_in_set = false;
     while let [low, rest @ ..] = set {
         let (high, rest) = match rest {
             ['-', high, rest @ ..] => (high, rest),

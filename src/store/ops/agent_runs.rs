@@ -60,7 +60,7 @@ pub(crate) struct AgentReport {
     pub is_out_of_quota: bool,
 }
 
-/// [`Finish`], in one transaction with all else that the end of an attempt stores.
+/// [`Finish`] and everything else that is stored when an attempt ends, in one transaction.
 #[derive(Debug, Clone)]
 pub(crate) struct FinishWith {
     pub finish: Finish,

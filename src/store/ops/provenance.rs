@@ -13,7 +13,7 @@ use crate::store::prelude::*;
 use crate::store::schema::{leasehold_code, leasehold_provenance, schedule_runs};
 use crate::store::sets::Ids;
 
-/// Stores what an attempt has started with.
+/// Stores the provenance of an attempt.
 #[derive(Debug, Clone)]
 pub(crate) struct StoreProvenance {
     attempt: Attempt,

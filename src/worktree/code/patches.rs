@@ -46,7 +46,7 @@ impl Patches {
         self.directory.join(name + ".patch")
     }
 
-    /// Removes what was last written a year ago, and then the largest patches. Those hold notebooks and logs, rarely code.
+    /// Deletes patches older than a year. If the rest is too big, the largest go first, since they are usually notebooks or logs.
     fn make_room(&self, bytes: u64, now: SystemTime) -> io::Result<()> {
         let oldest = now - Duration::from_secs_f64(APPEND_MEMORY);
         let mut files = Vec::new();

@@ -50,7 +50,7 @@ struct Changed {
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Entry {
     Missing,
-    /// With the time of its last change, so that equal scans mean equal contents.
+    /// Includes the modification time, so that two equal scans have equal contents.
     File {
         bytes: u64,
         changed_at: (i64, i64),

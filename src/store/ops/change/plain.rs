@@ -31,7 +31,7 @@ pub struct PlainChange<'a> {
     pub transition_id: &'a str,
     /// The change.
     pub kind: PlainKind<'a>,
-    /// What a completed attempt has started with, as JSON, unless that is stored already.
+    /// The provenance of a completed attempt as JSON, if it has not been stored yet.
     #[cfg_attr(not(feature = "postgres"), expect(dead_code))]
     pub(crate) provenance: Option<&'a str>,
 }

@@ -44,7 +44,7 @@ impl Operation for PruneRows {
     }
 }
 
-/// Gives this fate to the rows for which these removed tasks stand.
+/// Applies the fate to the rows of these removed tasks.
 #[derive(Debug, Clone)]
 pub(crate) struct DropRows {
     pub task_ids: Vec<String>,
