@@ -109,17 +109,25 @@ fn a_row_that_ran_in_two_notations_is_one_seed_by_value() {
 }
 
 #[test]
-fn a_terminal_asks_before_it_queues_rows_that_look_like_earlier_ones() {
+fn an_append_asks_about_lookalikes_only_with_ask() {
     on_sqlite(|bench| {
         done(bench, "lh add --name s --append --each lr=1e-3 -- true {lr}");
-        let answer = |word: &str| {
-            let append = "$0 add --name s --append --each lr=0.001,2 -- true {lr}";
-            typed(bench, &format!("echo {word} | script -qec \"{append}\" /dev/null"))
+        let on_terminal = |flags: &str, answer: &str| {
+            let append = format!("$0 add --name s --append {flags} -- true {{lr}}");
+            typed(bench, &format!("echo {answer} | script -qec \"{append}\" /dev/null"))
         };
-        let (code, screen, _) = answer("n");
+        let (code, screen, _) = on_terminal("--ask --each lr=0.001,2", "n");
         assert!(code == 1 && screen.contains("s.1") && screen.contains("--by-value"), "{screen}");
         assert_eq!(bench.runs().len(), 1);
-        assert_eq!((answer("y").0, bench.runs().len()), (0, 3));
+        assert_eq!(on_terminal("--ask --each lr=0.001,2", "y").0, 0);
+        assert_eq!(bench.runs().len(), 3);
+
+        // A script that runs on a terminal must not wait for an answer.
+        let (code, screen, _) = on_terminal("--each lr=2.0", "n");
+        assert!(code == 0 && screen.contains("--by-value"), "{screen}");
+        assert_eq!(bench.runs().len(), 4);
+
+        assert_says(bench, "lh add --name s --ask --each lr=3 -- true {lr}", 2, "--append");
     });
 }
 

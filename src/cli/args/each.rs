@@ -50,6 +50,11 @@ pub(crate) struct BatchOptions {
     /// get each value as it is written.
     #[arg(long, help_heading = HEADING)]
     pub(crate) by_value: bool,
+    /// Ask before appending rows that look like earlier ones
+    ///
+    /// Such rows differ only in notation, as 1e-3 and 0.001 do, or in an unused column. Unless you answer yes, nothing is queued.
+    #[arg(long, help_heading = HEADING)]
+    pub(crate) ask: bool,
     /// Start each task when the one before is merged
     ///
     /// Implies --stack. With --append, the order is that of today's rows. While a task needs you, the later ones wait.
@@ -100,6 +105,7 @@ impl BatchOptions {
             _ if self.stagger.is_some() => ("--stagger", "to delay one task, use --after"),
             _ if self.in_order => ("--in-order", "to order two tasks, use --stack --after-task"),
             _ if self.by_value => ("--by-value", "to queue one task only once, use --key"),
+            _ if self.ask => ("--ask", "to queue one task only once, use --key"),
             _ if self.appends() => ("--append", "to queue one task only once, use --key"),
             _ => return Ok(()),
         };

@@ -223,6 +223,9 @@ impl QueueOptions {
         config: Config,
         Plan { mut batch, limited, labels }: Plan,
     ) -> Result<ExitCode, Failure> {
+        if self.batch.ask && !self.batch.appends() {
+            return Err(Failure::WrongWord("--ask applies to an append: add --append".into()));
+        }
         let said = self.said(&batch.template);
         if self.batch.dry_run {
             let tracker = Tracker::of_work("checking");

@@ -92,7 +92,7 @@ fn with_list_defaults(arg: Arg) -> Arg {
         "cwd" => {
             described(arg, "The working directory [default: this one, or the root without FILE]")
         }
-        "each" | "append" | "append_by" | "by_value" | "key" | "worktree" | "in_place"
+        "each" | "append" | "append_by" | "by_value" | "ask" | "key" | "worktree" | "in_place"
         | "merge" | "no_merge" | "squash" | "no_squash" | "stack" | "no_stack" | "base_task" => {
             arg.hide(true).requires(Resettable::Reset)
         }
@@ -184,6 +184,7 @@ impl Todo {
             ("--each", batch.has_each()),
             ("--append-by", batch.append_by.is_some()),
             ("--by-value", batch.by_value),
+            ("--ask", batch.ask),
             ("--key", key.is_some()),
             ("a placeholder in --cwd", self.settings.directory_template().is_some()),
         ];

@@ -1,6 +1,5 @@
 //! `--append` of `add` and `agent`.
 
-use std::io::{IsTerminal, stderr, stdin};
 use std::process::ExitCode;
 
 use leasehold::client::{Appended, NewBatch, TaskRef};
@@ -25,7 +24,9 @@ impl QueueOptions {
         mut batch: NewBatch,
         labels: &Labels,
     ) -> Result<ExitCode, Failure> {
-        self.confirm_lookalikes(&queue, &batch).await?;
+        if self.batch.ask {
+            self.confirm_lookalikes(&queue, &batch).await?;
+        }
         let appended = self.store_rows(&queue, &mut batch, labels).await?;
         if !self.follow && !out::is_terminal() {
             out::print(&format!("{}\n", appended.id))?;
@@ -48,11 +49,8 @@ impl QueueOptions {
         self.finish_rows(&queue, [unfinished_tasks(&appended), added].concat()).await
     }
 
-    /// Asks a person before rows run that may be earlier ones in another notation. A script only gets the warning.
+    /// Asks before queueing rows that may be earlier ones in another notation.
     async fn confirm_lookalikes(&self, queue: &Queue, batch: &NewBatch) -> Result<(), Failure> {
-        if !(stdin().is_terminal() && stderr().is_terminal() && out::is_terminal()) {
-            return Ok(());
-        }
         let (appended, _) = queue.preview_append(batch, self.batch.append_by.as_deref()).await?;
         let Some(names) = TaskRef::list(&appended.lookalikes) else { return Ok(()) };
         failure::say(&format!(
