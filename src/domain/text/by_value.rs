@@ -6,9 +6,16 @@ use jiff::civil::{Date, DateTime, Time};
 /// Below this, a fraction keeps 12 digits. pandas drops or changes later ones when it reads a CSV file.
 const ROUNDED_BELOW: f64 = 1e6;
 
-/// Returns the same text for equal numbers, booleans and dates. Any other value stays as it is.
+/// pandas reads these as a missing value, and saves that as an empty cell.
+const MISSING: [&str; 12] =
+    ["NA", "<NA>", "N/A", "n/a", "#N/A", "NaN", "nan", "-NaN", "-nan", "None", "NULL", "null"];
+
+/// Returns the same text for equal numbers, booleans, dates and missing values. Any other value stays as it is.
 pub(crate) fn canonical(value: &str) -> String {
     let text = value.trim();
+    if MISSING.contains(&text) {
+        return String::new();
+    }
     let boolean = || ["true", "false"].into_iter().find(|word| word.eq_ignore_ascii_case(text));
     let known = number(text).or_else(|| boolean().map(Into::into)).or_else(|| moment(text));
     known.unwrap_or_else(|| value.to_owned())
@@ -83,6 +90,7 @@ mod tests {
             &["0.00012345678901234567", "0.0001234567890123"],
             &["1e6", "1000000", "1000000.0"],
             &["true", "True", "TRUE"],
+            &["", "None", "NA", "null", "NaN"],
             &["2024-01-25", "2024/1/25", "1/25/2024", "25.01.2024", "2024-01-25 00:00:00"],
             &["2024-01-05", "5 Jan 2024", "05-JAN-2024", "Jan 5, 2024", "January 5, 2024"],
             &["2024-01-25T09:30", "1/25/2024 9:30"],
@@ -106,6 +114,7 @@ mod tests {
             ("2024-01-25 a", "2024-01-25 b"),
             ("12e4567", "13e4567"),
             ("adam", "Adam"),
+            ("none", ""),
         ] {
             assert_ne!(canonical(one), canonical(other));
         }
