@@ -5,8 +5,8 @@ pub use crate::agents::sandbox::broken_sandbox;
 pub use crate::client::accounts::AccountMove;
 pub use crate::client::batches::{
     CodeSpread, Comparison, Configuration, Configurations, PrunedTask, RanCode, Statistic,
-    changed_rows, code_spread, open_failures, preview_new_list, pruned_rows, pruned_task, ran_code,
-    saved_patch, unrecorded_code, with_row_files,
+    changed_rows, code_spread, doubts_about, open_failures, preview_new_list, pruned_rows,
+    pruned_task, ran_code, saved_patch, unrecorded_code, with_row_files,
 };
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::board::{Board, BoardCounts, BoardList, BoardRow, board};

@@ -6,7 +6,7 @@ use serde_json::json;
 use testkit::bench::{Bench, on_engines, on_sqlite};
 
 use super::sweeps::{cells, drain, json_of};
-use crate::worker::support::{assert_says, done};
+use crate::worker::support::{assert_says, done, typed};
 
 /// Reports its first argument as acc, unless that is `fail` or the file `broken` exists.
 fn write_script(bench: &Bench) {
@@ -134,6 +134,36 @@ fn a_configuration_that_failed_or_diverged_ranks_below_those_that_worked() {
         );
         assert_says(bench, "lh list s --over sed", 1, "its parameters are lr, seed, v");
         assert_says(bench, "lh list s --over seed --sort seed", 1, "it has lr, v, acc");
+    });
+}
+
+#[test]
+fn a_single_run_that_diverged_ranks_below_those_that_worked() {
+    on_sqlite(|bench| {
+        let script = r#"echo "{\"acc\": $1, \"loss\": $2, \"clip\": Infinity}""#;
+        fs::write(bench.file("t.sh"), script).unwrap();
+        fs::write(bench.file("runs.csv"), "a,l\n9,NaN\n1,0.5\n2,0.4\n").unwrap();
+        done(bench, "lh add --name s --each runs.csv -- sh t.sh {a} {l}");
+        drain(bench);
+        assert_eq!(cells(bench, "lh list s --sort=-acc", "acc"), "2\n1\n9\n");
+        assert_says(bench, "lh list s --sort=-acc -n 1", 0, "not ranked: 1 completed task");
+        assert_eq!(cells(bench, "lh list s --sort=-a", "acc"), "9\n2\n1\n", "by a parameter");
+    });
+}
+
+#[test]
+fn an_unused_column_that_splits_a_configuration_is_named() {
+    on_sqlite(|bench| {
+        let rows = "lr,seed,label,note\n1,1,slow,lucky\n1,2,slow,\n2,1,fast,\n";
+        fs::write(bench.file("runs.csv"), rows).unwrap();
+        for (name, flags) in [("once", ""), ("daily", "--append")] {
+            let add =
+                format!("lh add --name {name} {flags} --each runs.csv -- true {{lr}} {{seed}}");
+            done(bench, &add);
+            assert_says(bench, &format!("lh list {name} --over seed"), 0, "--over seed,note av");
+            let (_, _, said) = typed(bench, &format!("lh list {name} --over seed,note"));
+            assert!(!said.contains("--over"), "{said}");
+        }
     });
 }
 

@@ -41,7 +41,7 @@ fn the_winner_of_an_edited_pruned_and_extended_sweep_can_be_run_again() {
 
         assert_eq!(cells(bench, "lh list s --sort=-acc -n 1", "name,acc,removed"), "s.3,20,true\n");
         let (_, _, advice) = typed(bench, "lh diff s.3 --code");
-        let restore = advice.trim().split_once("to check it out: ").expect(&advice).1;
+        let restore = advice.trim().split_once("ignored files: ").expect(&advice).1;
         let copy = restore.rsplit(' ').nth(1).unwrap();
         let copy_inside = restore.replace(copy, &bench.file("copy").to_string_lossy());
         done(bench, &copy_inside.replace("leasehold diff", "lh diff"));
@@ -104,6 +104,8 @@ fn a_failure_stays_with_its_version_when_the_retry_runs_another() {
             let list = "lh list s --over seed --sort=-acc --by-code";
             assert_eq!(cells(bench, list, "acc_mean,runs,failed,code"), expected, "{step}");
         }
+        let of_lucky = format!("lh list s --over seed --where code={lucky}");
+        assert_eq!(cells(bench, &of_lucky, "acc_mean,runs,failed"), "9,3,2\n");
     });
 }
 

@@ -109,7 +109,7 @@ fn a_row_that_ran_in_two_notations_is_one_seed_by_value() {
 }
 
 #[test]
-fn an_append_asks_about_lookalikes_only_with_ask() {
+fn an_append_asks_about_doubtful_rows_only_with_ask() {
     on_sqlite(|bench| {
         done(bench, "lh add --name s --append --each lr=1e-3 -- true {lr}");
         let on_terminal = |flags: &str, answer: &str| {
@@ -117,7 +117,11 @@ fn an_append_asks_about_lookalikes_only_with_ask() {
             typed(bench, &format!("echo {answer} | script -qec \"{append}\" /dev/null"))
         };
         let (code, screen, _) = on_terminal("--ask --each lr=0.001,2", "n");
-        assert!(code == 1 && screen.contains("s.1") && screen.contains("--by-value"), "{screen}");
+        assert!(code == 1 && screen.contains("append with --by-value"), "{screen}");
+        assert!(!screen.contains("cancel"), "nothing is queued yet: {screen}");
+        let other_shell =
+            "OMP_NUM_THREADS=7 lh add --name s --append --ask --each lr=5 -- true {lr}";
+        assert_says(bench, &format!("{other_shell} </dev/null"), 1, "another OMP_NUM_THREADS");
         assert_eq!(bench.runs().len(), 1);
         assert_eq!(on_terminal("--ask --each lr=0.001,2", "y").0, 0);
         assert_eq!(bench.runs().len(), 3);
@@ -157,6 +161,32 @@ fn a_new_column_tells_rows_apart_only_if_it_is_used() {
 }
 
 #[test]
+fn a_row_of_a_running_batch_is_forgotten_unless_other_rows_depend_on_its_end() {
+    on_engines(|bench| {
+        for (name, flags) in [("s", ""), ("halting", "--halt-after 2")] {
+            done(
+                bench,
+                &format!("lh add --name {name} --append {flags} --each n=1,2 -- true {{n}}"),
+            );
+            done(bench, &format!("lh cancel {name}.2"));
+        }
+        assert!(typed(bench, "lh remove halting.2 --forget").2.contains("has not finished"));
+        assert!(typed(bench, "lh remove s.2").2.contains("has not finished"));
+        done(bench, "lh remove s.2 --forget");
+        assert_says(
+            bench,
+            "lh add --name s --append --each n=1,2 -- true {n}",
+            0,
+            "1 added as s.2",
+        );
+        drain(bench);
+        done(bench, "lh wait s");
+        assert_eq!(cells(bench, "lh list s", "n,status"), "1,completed\n2,completed\n");
+        bench.assert_consistent();
+    });
+}
+
+#[test]
 fn an_append_says_what_differs_from_the_last_row_even_after_a_prune() {
     on_sqlite(|bench| {
         done(bench, "mkdir -p venv/bin; ln -s /bin/echo venv/bin/echo");
@@ -173,6 +203,10 @@ fn an_append_says_what_differs_from_the_last_row_even_after_a_prune() {
         for part in parts.into_iter().chain(["OMP_NUM_THREADS"]) {
             assert!(said.contains(part), "{part}: {said}");
         }
+        let advice = said.split('`').skip(1).step_by(2);
+        done(bench, &Vec::from_iter(advice).join("; ").replace("leasehold", "lh"));
+        assert!(append("", "--timeout 1h", 3).contains("1 added as s.3"));
+
         done(bench, "lh cancel s; lh prune");
         assert!(append("", "", 4).contains("no --timeout"));
     });

@@ -23,6 +23,7 @@ fn waiting_rows_are_edited_and_cancelled_by_their_parameters() {
         assert_says(bench, "lh cancel 's.*' --where lr=0.5", 1, "give the name of a batch");
         assert_says(bench, "lh cancel --status queued --where lr=0.5", 2, "TASK");
         assert_says(bench, "lh cancel s --where lr", 2, "put quotes around");
+        assert_says(bench, "lh cancel s --where lr=0.5,py=3.1", 1, "repeat --where");
         assert_eq!(done(bench, "lh list s --where lr=7"), "no row matches\n");
         assert_eq!(bench.statuses()["queued"], 3);
     });

@@ -50,9 +50,10 @@ pub(crate) struct BatchOptions {
     /// get each value as it is written.
     #[arg(long, help_heading = HEADING)]
     pub(crate) by_value: bool,
-    /// Ask before appending rows that look like earlier ones
+    /// Ask before appending rows that may be a mistake
     ///
-    /// Such rows differ only in notation, as 1e-3 and 0.001 do, or in an unused column. Unless you answer yes, nothing is queued.
+    /// It asks if new rows look like earlier ones, as 0.001 does like 1e-3, or would run with other options or another environment
+    /// than the last row. Unless you answer yes, nothing is queued.
     #[arg(long, help_heading = HEADING)]
     pub(crate) ask: bool,
     /// Start each task when the one before is merged

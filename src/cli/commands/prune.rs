@@ -216,7 +216,7 @@ impl Prune {
         {
             let verb = if self.dry_run { "would delete" } else { "deleting" };
             failure::say(&format!(
-                "{verb} results of {names}; only a batch with --append keeps them, and only if you do not name it"
+                "{verb} results of {names}; to keep a batch's results, queue it with --append, and prune without naming it"
             ));
         }
         if self.dry_run {

@@ -116,7 +116,7 @@ impl Queue {
     ) -> Result<(Appended, Option<NewBatch>), Error> {
         let series = self.series(batch, &self.scope_of(batch).await).await?;
         let (choice, missing) = Box::pin(self.choose(batch, by, &series)).await?;
-        Ok((choice.appended, missing))
+        Ok((Appended { is_preview: true, ..choice.appended }, missing))
     }
 
     /// Warns if a batch of agents repeats rows that have completed in its repository. `id` is its own, if it is stored.

@@ -14,6 +14,9 @@ use crate::domain::surroundings::Departure;
 use crate::domain::words::plural;
 use crate::worktree::listed;
 
+/// How many new tasks a command in a warning may name.
+const MAX_NAMED: usize = 12;
+
 /// What an append has done.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
@@ -42,6 +45,8 @@ pub struct Appended {
     pub(super) edited: Vec<TaskRef>,
     pub(super) is_of_agents: bool,
     pub(super) is_by_value: bool,
+    /// Whether nothing was stored, so that there are no new tasks to cancel.
+    pub(super) is_preview: bool,
     /// What the new rows do differently than the last earlier one.
     pub(super) departures: Vec<Departure>,
     pub(super) moved: Option<Moved>,
@@ -147,9 +152,43 @@ impl Appended {
             Departure::Code(_) => None,
         };
         let all = Vec::from_iter(self.departures.iter().filter_map(in_words)).join(", ");
-        (!all.is_empty()).then(|| {
-            format!("the new rows will be compared with the earlier ones, but differ from the last: {all}; to replace them, cancel them, remove them with --forget, and append again")
-        })
+        if all.is_empty() {
+            return None;
+        }
+        let warning = format!(
+            "the new rows will be compared with the earlier ones, but differ from the last: {all}"
+        );
+        if self.is_preview {
+            return Some(warning);
+        }
+        let tasks = if self.added.len() <= MAX_NAMED {
+            let names = self.added.clone().map(|number| quoted(&task_name(&self.name, number)));
+            Vec::from_iter(names).join(" ")
+        } else {
+            "TASK...".to_owned()
+        };
+        Some(format!(
+            "{warning}; to replace them, run `leasehold cancel {tasks}` and `leasehold remove --forget {tasks}`, and append again"
+        ))
+    }
+
+    fn lookalike_warning(&self) -> Option<String> {
+        const WARNING: &str =
+            "some new rows differ from earlier ones only in notation or in an unused column";
+        if self.resembling.is_empty() {
+            return None;
+        }
+        let new = IndexSet::<String>::from_iter(self.resembling.iter().map(|name| quoted(name)));
+        let cancel = format!("run `leasehold cancel {}`", Vec::from_iter(new).join(" "));
+        let flags = if self.is_by_value { "--append-by" } else { "--by-value or --append-by" };
+        let is_list = !self.list.items.is_empty();
+        let advice = match (self.is_preview, is_list) {
+            (true, true) => return Some(WARNING.to_owned()),
+            (true, false) => format!("append with {flags}"),
+            (false, true) => cancel,
+            (false, false) => format!("{cancel}, and append with {flags}"),
+        };
+        Some(format!("{WARNING}; if they are the same work, {advice}"))
     }
 
     fn code_warning(&self) -> Option<String> {
@@ -185,18 +224,6 @@ impl Appended {
             "left out {} of the input, since each row runs once",
             plural(self.repeated, "repeated row")
         );
-        let alike = (!self.resembling.is_empty()).then(|| {
-            let new = IndexSet::<String>::from_iter(self.resembling.iter().map(|name| quoted(name)));
-            let new = Vec::from_iter(new).join(" ");
-            let advice = match (self.list.items.is_empty(), self.is_by_value) {
-                (false, _) => "",
-                (true, false) => ", and append with --by-value or --append-by",
-                (true, true) => ", and see --append-by",
-            };
-            format!(
-                "some new rows differ from earlier ones only in notation or in an unused column; if they are the same work, run `leasehold cancel {new}`{advice}"
-            )
-        });
         let ticked = listed(&self.ticked)
             .map(|names| format!("queued although ticked: {names}; cancel what is done"));
         let advice = match self.is_of_agents {
@@ -211,7 +238,7 @@ impl Appended {
         let others = [
             (self.repeated > 0).then_some(repeated),
             edited,
-            alike,
+            self.lookalike_warning(),
             ticked,
             self.settings_warning(),
             self.code_warning(),
@@ -219,4 +246,9 @@ impl Appended {
         ];
         named.chain(others.into_iter().flatten()).collect()
     }
+}
+
+/// The reasons to ask before an append: its new rows look like earlier ones, or would run with other settings.
+pub fn doubts_about(preview: &Appended) -> Vec<String> {
+    preview.lookalike_warning().into_iter().chain(preview.settings_warning()).collect()
 }

@@ -30,6 +30,10 @@ impl CodeSpread {
         self.names.extend(run.version().map(Into::into));
     }
 
+    pub(super) fn retain(&mut self, is_kept: impl Fn(&str) -> bool) {
+        self.names.retain(|name| is_kept(name));
+    }
+
     pub(super) fn finish(self, versions: &Versions) -> CodeSpread {
         let files = versions.files_between(&Vec::from_iter(self.names.iter().cloned()));
         CodeSpread { files, ..self }
@@ -50,7 +54,7 @@ impl CodeSpread {
         let count = self.names.iter().filter(|name| *name != UNKNOWN_CODE).count();
         match listed(&self.files) {
             Some(files) => Some(format!(
-                "these rows ran {count} versions of the code, which differ in {files}; list what is not code in {IGNORE_FILE} at the root of the repository"
+                "these rows ran {count} versions of the code, which differ in {files}; a file that is not code belongs in {IGNORE_FILE}"
             )),
             None if count > 1 => Some(format!("these rows ran {count} versions of the code")),
             None => self.is_mixed().then(|| "the code of some rows was not recorded".into()),

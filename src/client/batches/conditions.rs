@@ -73,11 +73,11 @@ impl Comparison {
             };
             let values = Vec::from_iter(rows.iter().map(value_of));
             let written: HashSet<&str> = values.iter().flatten().map(String::as_str).collect();
+            check(condition, &written)?;
             let test = condition.test(|text| match subject {
                 Subject::Parameter => !is_by_value && written.contains(text),
                 Subject::Result(_) => false,
-                // A commit such as 12e3456 is no number.
-                Subject::Code | Subject::Cause => !text.contains(','),
+                Subject::Code | Subject::Cause => is_name(text),
             });
             for (row, value) in rows.iter().zip(&values) {
                 if !value.as_deref().is_some_and(&test) {
@@ -101,6 +101,20 @@ impl Queue {
             .meeting(self)
             .await
     }
+}
+
+/// Names of versions and causes are compared as text, since a commit such as 12e3456 is no number.
+pub(super) fn is_name(text: &str) -> bool {
+    !text.contains(',')
+}
+
+pub(super) fn check(condition: &Condition, column: &HashSet<&str>) -> Result<(), InvalidArgument> {
+    let given = || format!("on {:?}", condition.name());
+    condition.check(column).map_err(|rule| InvalidArgument {
+        what: "the condition",
+        given: given(),
+        rule,
+    })
 }
 
 /// A name that nothing has is refused, since a misspelt one would silently select no row.

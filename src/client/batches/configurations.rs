@@ -8,15 +8,15 @@ use serde::Serialize;
 
 use super::by_code::{self, Line};
 use super::comparison::Scanned;
+use super::conditions::{self, is_name};
 use super::grouping::Groups;
+use super::reported::{Divergence, Reported, number};
 use super::{BatchTask, CodeSpread, Comparison};
 use crate::client::Queue;
 use crate::domain::erased::Sort;
-use crate::domain::json::{Map, Value};
+use crate::domain::json::Map;
 use crate::domain::notation::abridged;
-use crate::domain::results::{
-    CODE, Condition, ResultColumn, ResultColumns, SortOrder, is_not_finite, number_in, text_of,
-};
+use crate::domain::results::{CODE, Condition, ResultColumn, ResultColumns, SortOrder};
 use crate::domain::status::Status;
 use crate::domain::words::short_id;
 use crate::error::{Error, InvalidArgument};
@@ -37,6 +37,9 @@ pub struct Configurations {
     pub code: CodeSpread,
     /// How many of all configurations average different versions of the code together.
     pub mixing: usize,
+    /// The columns that no placeholder uses, but that keep runs of the same command in separate configurations.
+    #[serde(skip)]
+    pub split_by: Vec<String>,
 }
 
 /// Runs of one command that differ only in the parameters to average over.
@@ -127,32 +130,43 @@ impl Comparison {
     ) -> Result<Configurations, Error> {
         let mut groups = Groups::new(self, queue, over).await?;
         let mut reported = Reported::default();
+        let mut columns = ResultColumns::default();
         let mut code = CodeSpread::default();
+        // A condition on the code selects whole lines, which also count the failures of rows that were retried on other code.
+        let is_on_code = |it: &Condition| it.name() == CODE && !groups.names.contains(CODE);
+        let (on_code, conditions): (Vec<_>, _) =
+            self.conditions.iter().cloned().partition(is_on_code);
         let mut add = |row: BatchTask, values: Vec<String>| {
-            code.add(row.compared());
-            reported.add(row.compared());
+            let run = row.compared();
+            code.add(run);
+            reported.add(run);
+            if run.status == Some(Status::Completed) {
+                columns.add(&run.parameters, &run.results);
+            }
             groups.add(row, values);
         };
-        let Scanned { unsearched, versions } = self.scan(queue, &mut add).await?;
+        let rows = Comparison { conditions, ..self.clone() };
+        let Scanned { unsearched, versions } = rows.scan(queue, &mut add).await?;
 
         let names = &groups.names;
         self.check_names(over, names)?;
         let order = SortOrder::parse(&self.sort);
-        let mut columns = reported.columns.columns();
-        columns.retain(|column| reported.numeric.contains(&column.name));
+        let mut columns = columns.columns();
+        columns.retain(|column| reported.is_numeric(&column.name));
         self.check_order(&order, names.iter().filter(|it| !over.contains(it)), &columns)?;
         let ranked = order.headings().next().and_then(|heading| {
             columns
                 .iter()
                 .find(|it| it.heading == heading || it.name == heading && !names.contains(heading))
         });
-        let has_code = code.is_known();
-        let table = Table { over, columns: &columns, finite: reported.finite, ranked, has_code };
+        let divergence = reported.divergence(&columns, ranked);
+        let table =
+            Table { over, columns: &columns, divergence, ranked, has_code: code.is_known() };
 
         let task_names = queue.names(&self.task_ids).await?;
         let mut configurations = Vec::new();
         for (rows, changed) in groups.configurations() {
-            let lines = if self.by_code && code.is_mixed() {
+            let lines = if (self.by_code || !on_code.is_empty()) && code.is_mixed() {
                 by_code::split(rows, changed, &versions)
             } else {
                 vec![Line { rows, moved_failures: 0 }]
@@ -166,6 +180,13 @@ impl Comparison {
                 }
                 configurations.extend((summary.replaced < line.rows.len()).then_some(summary));
             }
+        }
+
+        for condition in &on_code {
+            conditions::check(condition, &HashSet::new())?;
+            let is_selected = condition.test(is_name);
+            configurations.retain(|it| it.code.iter().any(|name| is_selected(name)));
+            code.retain(is_selected);
         }
 
         let keyed = |configuration: Configuration| {
@@ -185,6 +206,7 @@ impl Comparison {
             unsearched,
             code: code.finish(&versions),
             mixing,
+            split_by: groups.splitting_columns(),
         })
     }
 
@@ -244,7 +266,7 @@ impl Comparison {
                 Some(Status::Completed) if !run.results.is_empty() => {
                     all.earlier += usize::from(run.task_id != row.task_id);
                     all.inferred += usize::from(run.is_inferred);
-                    all.diverged += usize::from(table.has_diverged(run));
+                    all.diverged += usize::from(table.divergence.affects(run));
                     counted.push(run);
                 }
                 Some(Status::Failed | Status::TimedOut) => all.failed += 1,
@@ -275,63 +297,19 @@ impl Comparison {
     }
 }
 
-/// The results that completed runs have reported.
-#[derive(Default)]
-struct Reported {
-    columns: ResultColumns,
-    numeric: HashSet<String>,
-    /// Those that are finite in some run.
-    finite: HashSet<String>,
-}
-
-impl Reported {
-    fn add(&mut self, run: &BatchTask) {
-        if run.status != Some(Status::Completed) {
-            return;
-        }
-        self.columns.add(&run.parameters, &run.results);
-        for (name, value) in run.results.iter().filter(|(_, value)| is_numeric(value)) {
-            self.numeric.insert(name.clone());
-            if number(value).is_some() {
-                self.finite.insert(name.clone());
-            }
-        }
-    }
-}
-
 /// What all lines of a table of configurations share.
 struct Table<'a> {
     over: &'a [String],
     columns: &'a [ResultColumn],
-    /// The results that are finite in some run. One that never is, such as an unlimited `clip`, shows no divergence.
-    finite: HashSet<String>,
+    divergence: Divergence,
     /// The first result to sort by.
     ranked: Option<&'a ResultColumn>,
     /// Whether any run has its code recorded.
     has_code: bool,
 }
 
-impl Table<'_> {
-    fn has_diverged(&self, run: &BatchTask) -> bool {
-        let telling = self.columns.iter().filter(|it| self.finite.contains(&it.name));
-        telling.chain(self.ranked).filter_map(|it| run.results.get(&it.name)).any(is_not_finite)
-    }
-}
-
 fn push_new(all: &mut Vec<String>, text: &str) {
     if all.iter().all(|other| other != text) {
         all.push(text.to_owned());
     }
-}
-
-fn number(value: &Value) -> Option<f64> {
-    match value {
-        Value::Bool(is_true) => Some(f64::from(u8::from(*is_true))),
-        _ => number_in(&text_of(value)),
-    }
-}
-
-/// Includes NaN, so that a result keeps its column when every run has diverged.
-fn is_numeric(value: &Value) -> bool {
-    number(value).is_some() || text_of(value).parse::<f64>().is_ok()
 }

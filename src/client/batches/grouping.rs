@@ -1,6 +1,6 @@
 //! Decides which rows are repeated runs of one configuration.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use indexmap::{IndexMap, IndexSet};
 
@@ -88,6 +88,22 @@ impl<'a> Groups<'a> {
             let parts = split_repeats(without_respellings(runs));
             parts.into_iter().map(|rows| (rows, key.changed.as_ref()))
         })
+    }
+
+    /// The unused columns in which configurations differ that are otherwise the same.
+    pub fn splitting_columns(&self) -> Vec<String> {
+        let mut first = HashMap::new();
+        let mut splitting = BTreeSet::new();
+        for (key, runs) in &self.runs {
+            let rules = runs.first().and_then(|(row, _)| self.rules.get(&row.batch_id));
+            let Some(Rules { unused_columns, .. }) = rules else { continue };
+            let mut used = key.clone();
+            used.parameters.retain(|name, _| !unused_columns.contains(name));
+            let other = *first.entry(used).or_insert(key);
+            let differs = |name: &&String| key.parameters.get(*name) != other.parameters.get(*name);
+            splitting.extend(unused_columns.iter().filter(differs).cloned());
+        }
+        splitting.into_iter().collect()
     }
 }
 

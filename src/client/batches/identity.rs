@@ -28,7 +28,7 @@ impl Identity {
             Vec::from_iter(all.iter().filter(|name| !rules.extra_columns.contains(*name)).cloned())
         };
         let known = if by.is_some() { known } else { identifying(&known, &rules) };
-        let rules = rules.after_append(&batch.rules, &added, &batch.used_columns());
+        let rules = rules.after_append(batch.own_rules(), &added, &batch.used_columns());
         let columns = match by {
             None => identifying(given, &rules),
             Some(name) if given.iter().any(|it| it == name) => vec![name.to_owned()],

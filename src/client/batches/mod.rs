@@ -18,6 +18,7 @@ mod new_batch;
 mod output_files;
 mod patches;
 mod pruned;
+mod reported;
 mod results;
 mod row_after;
 mod settle;
@@ -25,7 +26,7 @@ mod submit;
 
 use std::collections::HashMap;
 
-pub use appended::{Appended, ItemChange, KnownRow, ListChanges, ListedItem};
+pub use appended::{Appended, ItemChange, KnownRow, ListChanges, ListedItem, doubts_about};
 pub use changed::changed_rows;
 pub use code::{CodeSpread, RanCode, ran_code, saved_patch, unrecorded_code};
 pub use comparison::Comparison;

@@ -238,6 +238,18 @@ impl NewBatch {
         used.into_iter().filter_map(|at| names.get(at).cloned()).collect()
     }
 
+    /// The rules that a new batch of these rows gets.
+    pub(super) fn own_rules(&self) -> Rules {
+        let used = self.used_columns();
+        let mut rules = self.rules.clone();
+        // A command without any of them may look its row up by {index}.
+        if !used.is_empty() {
+            let unused = self.parameters.columns().iter().filter(|name| !used.contains(name));
+            rules.unused_columns = unused.cloned().collect();
+        }
+        rules
+    }
+
     pub(super) fn description(&self) -> String {
         match &self.commands {
             Some(commands) if self.offset + commands.len() > 1 => {

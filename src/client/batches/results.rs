@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use indexmap::IndexSet;
 
 use super::comparison::Scanned;
+use super::reported::{Divergence, Reported};
 use super::{BatchTask, CodeSpread, Comparison};
 use crate::client::Queue;
 use crate::domain::batch::Batch;
@@ -25,7 +26,7 @@ pub struct BatchResults {
     pub tasks: Vec<BatchTask>,
     /// How many tasks have the given statuses.
     pub total: usize,
-    /// How many of them have completed, but come last, since the first value to sort by is missing or not finite.
+    /// How many of them have completed, but come last, since they have diverged or lack the first value to sort by.
     pub unranked: usize,
     /// How many of them have 64 results, the maximum. Any further fields were dropped.
     pub at_limit: usize,
@@ -58,7 +59,7 @@ impl Queue {
     /// Sorts the tasks of a batch, and returns up to `limit` that follow the first `offset`. No status means any.
     ///
     /// `sort` lists results and parameters, such as `-acc,loss`. A minus sign puts the largest value first. In both directions,
-    /// completed tasks come before the others, and missing values and NaN come last. Ties keep the order of the batch.
+    /// completed tasks come before those that have failed or diverged, and missing values and NaN come last. Ties keep the order of the batch.
     /// A row is ranked by the results of [`BatchTask::compared`].
     ///
     /// # Errors
@@ -108,6 +109,22 @@ impl Comparison {
         offset: usize,
         limit: usize,
     ) -> Result<BatchResults, Error> {
+        // Only the whole table shows which runs have diverged. Most tables have none, and are read once.
+        let (found, divergence) = self.rank(queue, offset, limit, &Divergence::default()).await?;
+        if divergence.is_empty() || self.sort.is_empty() {
+            return Ok(found);
+        }
+        Ok(Box::pin(self.rank(queue, offset, limit, &divergence)).await?.0)
+    }
+
+    /// Ranks the runs that `known` affects last. Also returns the divergence that the rows show.
+    async fn rank(
+        &self,
+        queue: &Queue,
+        offset: usize,
+        limit: usize,
+        known: &Divergence,
+    ) -> Result<(BatchResults, Divergence), Error> {
         let (order, wanted) = (SortOrder::parse(&self.sort), offset.saturating_add(limit));
         let (mut columns, mut best) = (ResultColumns::default(), Vec::new());
         let mut parameters: IndexSet<String> =
@@ -117,18 +134,21 @@ impl Comparison {
             best.truncate(wanted);
         };
         let mut found = BatchResults::default();
+        let mut reported = Reported::default();
         let mut add = |row: BatchTask, _: Vec<String>| {
             let run = row.compared();
             columns.add(&run.parameters, &run.results);
             parameters.extend(run.parameters.iter().map(|(name, _)| name.clone()));
             let is_completed = run.status == Some(Status::Completed);
-            let keys = order.keys(&run.parameters, &run.results, is_completed);
+            let is_sound = is_completed && !known.affects(run);
+            let keys = order.keys(&run.parameters, &run.results, is_sound);
+            reported.add(run);
             found.code.add(run);
             found.total += 1;
             found.at_limit += usize::from(run.results.len() >= MAX_RESULTS);
             found.inferred += usize::from(run.is_inferred);
             found.unranked +=
-                usize::from(is_completed && keys.first().is_some_and(SortKey::is_missing));
+                usize::from(is_completed && keys.first().is_some_and(SortKey::is_behind));
             best.push((keys, row));
             // Only the best are kept, so the memory does not grow with the batch.
             if best.len() > wanted.saturating_mul(2).max(1000) {
@@ -140,6 +160,8 @@ impl Comparison {
         let columns = columns.columns();
         self.check_order(&order, parameters.iter(), &columns)?;
         let tasks = best.into_iter().skip(offset).map(|(_, row)| row).collect();
-        Ok(BatchResults { columns, tasks, unsearched, code: found.code.finish(&versions), ..found })
+        let divergence = reported.divergence(&columns, None);
+        let code = found.code.finish(&versions);
+        Ok((BatchResults { columns, tasks, unsearched, code, ..found }, divergence))
     }
 }

@@ -172,6 +172,7 @@ impl Queue {
         let max_parallel = count("max_parallel", batch.max_parallel)?;
         let halt_after = count("halt_after", batch.halt_after)?;
         let description = batch.description();
+        let rules = batch.own_rules();
         let NewTask { app, settings, .. } = &mut batch.template;
         let name = settings.name.get_or_insert_with(|| format!("batch-{id:.6}")).clone();
         if name.chars().count() > MAX_NAME_CHARS {
@@ -204,7 +205,7 @@ impl Queue {
             reopened: 0,
             ended_at: None,
             ended_as: None,
-            rules: Some(JsonText(json::dumps(&batch.rules))),
+            rules: Some(JsonText(json::dumps(&rules))),
         })
     }
 

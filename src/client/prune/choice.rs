@@ -10,8 +10,8 @@ use crate::domain::pruning::Pruning;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
-    Member, Needs, RowFate, START, count_stored_members, ended_tasks, having_results,
-    members_among, needs, standing_in,
+    Member, Needs, RowFate, START, UnfinishedBatch, count_stored_members, ended_tasks,
+    having_results, members_among, needs, standing_in,
 };
 
 impl Queue {
@@ -143,7 +143,10 @@ impl Queue {
         let compared = self.compared(&found.task_ids, named.as_ref()).await?;
         // A task that stays for a retry can hold its halted batch, and the other way round.
         loop {
-            for batch in &needs.batches {
+            // A forgotten row leaves its batch altogether, so independent rows run on without it.
+            let holds_rows =
+                |batch: &&UnfinishedBatch| found.fate != RowFate::Forget || batch.has_linked_rows;
+            for batch in needs.batches.iter().filter(holds_rows) {
                 let reason = match batch.is_running {
                     true => LeftOutReason::InRunningBatch,
                     false

@@ -1,6 +1,7 @@
 //! A condition on a row of a batch, such as `lr=0.5` or `acc<0.6`.
 
 use std::cmp::Ordering;
+use std::collections::HashSet;
 use std::str::FromStr;
 
 use super::number_in;
@@ -9,6 +10,8 @@ use crate::domain::text::by_value::canonical;
 /// The names that a condition knows besides parameters and results, unless the batch has one of those with this name.
 pub(crate) const CODE: &str = "code";
 pub(crate) const CAUSE: &str = "cause";
+
+const SIGNS: [char; 4] = ['<', '>', '=', '!'];
 
 /// Longer signs come first, so that `<=` is not read as `<`.
 const OPERATORS: [(&str, Operator); 7] = [
@@ -43,7 +46,7 @@ impl FromStr for Condition {
     fn from_str(text: &str) -> Result<Condition, String> {
         // Without quotes, a shell takes `<0.6` for a redirection and passes on only the name.
         let advice = "give a condition such as lr=0.5, and put quotes around one such as 'acc<0.6'";
-        let (name, rest) = text.split_at(text.find(['<', '>', '=', '!']).ok_or(advice)?);
+        let (name, rest) = text.split_at(text.find(SIGNS).ok_or(advice)?);
         let split = |(sign, operator): &(&str, _)| Some((*operator, rest.strip_prefix(sign)?));
         let (operator, value) = OPERATORS.iter().find_map(split).ok_or(advice)?;
         if name.trim().is_empty() || value.starts_with(['<', '>']) {
@@ -65,6 +68,19 @@ impl Condition {
     /// The values after `=` or `!=`. Commas separate them.
     pub(crate) fn values(&self) -> impl Iterator<Item = &str> {
         self.value.split(',').map(str::trim)
+    }
+
+    /// Refuses a condition that would select other rows than it seems to. `column` has the values of all rows.
+    pub(crate) fn check(&self, column: &HashSet<&str>) -> Result<(), &'static str> {
+        let is_second_condition = |value: &str| value.contains(SIGNS) && !column.contains(value);
+        if !column.contains(&*self.value) && self.values().any(is_second_condition) {
+            return Err("no row has such a value; for several conditions, repeat --where");
+        }
+        let is_fraction = |value: &&str| number_in(value).is_some() && !value.ends_with('%');
+        if self.value.ends_with('%') && column.iter().any(is_fraction) {
+            return Err("the rows have no percent sign, so give a plain number, such as 0.92");
+        }
+        Ok(())
     }
 
     /// Returns the test for the value of a row.
@@ -124,6 +140,23 @@ mod tests {
             ("x!=0.5,3.1,nan", &["1e-3", "3.10", "a,b", "True"]),
         ] {
             assert_eq!(selected(condition, &column), expected, "{condition}");
+        }
+    }
+
+    #[test]
+    fn a_condition_that_would_be_misread_is_refused() {
+        for (condition, column, is_accepted) in [
+            ("lr=0.1,seed=1", &["0.1"][..], false),
+            ("lr=0.1 and seed=1", &["0.1"], false),
+            ("lr!=0.1,seed>1", &["0.1"], false),
+            ("opts=a=1,b=2", &["a=1,b=2"], true),
+            ("opts=a=1,b=2", &["a=1", "b=2"], true),
+            ("acc<92%", &["0.94"], false),
+            ("acc<92%", &["94%", "NaN"], true),
+        ] {
+            let checked = condition.parse::<Condition>().unwrap();
+            let checked = checked.check(&column.iter().copied().collect());
+            assert_eq!(checked.is_ok(), is_accepted, "{condition}");
         }
     }
 

@@ -71,6 +71,9 @@ fn is_same(given: &str, reported: &str) -> bool {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SortOrder(Vec<(String, bool)>);
 
+/// The first rank of the results of a run that has not worked.
+const BEHIND: u8 = 2;
+
 /// One value of a row, as it is compared.
 #[derive(Debug, Clone)]
 pub(crate) struct SortKey {
@@ -81,8 +84,9 @@ pub(crate) struct SortKey {
 }
 
 impl SortKey {
-    pub fn is_missing(&self) -> bool {
-        self.rank == u8::MAX
+    /// Whether the row comes after those that have worked and have this value.
+    pub fn is_behind(&self) -> bool {
+        self.rank >= BEHIND
     }
 }
 
@@ -106,7 +110,7 @@ impl SortOrder {
         &self,
         parameters: &[(String, String)],
         results: &Map,
-        is_completed: bool,
+        has_worked: bool,
     ) -> Vec<SortKey> {
         let key = |heading: &str| {
             let given = parameters.iter().find(|(name, _)| name == heading);
@@ -114,7 +118,7 @@ impl SortOrder {
                 || results.get(heading).or_else(|| results.get(heading.strip_prefix(PREFIX)?));
             let text = given.map(|(_, value)| value.clone()).or_else(|| result().map(text_of));
             let text = text.unwrap_or_default();
-            let behind = if given.is_some() || is_completed { 0 } else { 2 };
+            let behind = if given.is_some() || has_worked { 0 } else { BEHIND };
             match number_in(&text) {
                 Some(number) => SortKey { rank: behind, number, text: Box::default() },
                 None if text.is_empty() || text.parse::<f64>().is_ok() => {

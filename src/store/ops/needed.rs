@@ -40,6 +40,8 @@ pub(crate) struct Needs {
 pub(crate) struct UnfinishedBatch {
     pub name: String,
     pub is_running: bool,
+    /// Whether a row's end affects other rows, because they run in order or the batch halts after some failures.
+    pub has_linked_rows: bool,
     pub task_ids: Vec<String>,
 }
 
@@ -105,12 +107,21 @@ fn unfinished_batches(conn: &mut AnyConn) -> QueryResult<Vec<UnfinishedBatch>> {
     const HALTED: &str = "halt_after IS NOT NULL AND EXISTS (SELECT 1 FROM leasehold_batch_tasks AS m
         JOIN schedule_runs AS r ON r.id = m.task_id
         WHERE m.batch_id = leasehold_batches.id AND m.status = 'cancelled' AND r.status_reason_code = 'run.cancelled.halted')";
-    let found: Vec<(String, String, bool)> = leasehold_batches::table
+    const LINKED: &str =
+        "(halt_after IS NOT NULL OR EXISTS (SELECT 1 FROM leasehold_batch_tasks AS m
+        WHERE m.batch_id = leasehold_batches.id AND m.follows IS NOT NULL))";
+    let found: Vec<(String, String, bool, bool)> = leasehold_batches::table
         .filter(sql::<Bool>(&format!("{RUNNING} OR {HALTED}")))
-        .select((leasehold_batches::id, leasehold_batches::name, sql::<Bool>(RUNNING)))
+        .select((
+            leasehold_batches::id,
+            leasehold_batches::name,
+            sql::<Bool>(RUNNING),
+            sql::<Bool>(LINKED),
+        ))
         .load(conn)?;
-    let batch = |(id, name, is_running): (String, _, _)| {
-        Ok(UnfinishedBatch { name, is_running, task_ids: stored_members(conn, &id, SETTLED)? })
+    let batch = |(id, name, is_running, has_linked_rows): (String, _, _, _)| {
+        let task_ids = stored_members(conn, &id, SETTLED)?;
+        Ok(UnfinishedBatch { name, is_running, has_linked_rows, task_ids })
     };
     found.into_iter().map(batch).collect()
 }

@@ -2,8 +2,9 @@
 
 use std::process::ExitCode;
 
-use leasehold::client::{Appended, NewBatch, TaskRef};
+use leasehold::client::{Appended, NewBatch};
 use leasehold::domain::status::Status;
+use leasehold::internal::doubts_about;
 use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, Queue};
 
@@ -25,7 +26,7 @@ impl QueueOptions {
         labels: &Labels,
     ) -> Result<ExitCode, Failure> {
         if self.batch.ask {
-            self.confirm_lookalikes(&queue, &batch).await?;
+            self.confirm(&queue, &batch).await?;
         }
         let appended = self.store_rows(&queue, &mut batch, labels).await?;
         if !self.follow && !out::is_terminal() {
@@ -49,19 +50,20 @@ impl QueueOptions {
         self.finish_rows(&queue, [unfinished_tasks(&appended), added].concat()).await
     }
 
-    /// Asks before queueing rows that may be earlier ones in another notation.
-    async fn confirm_lookalikes(&self, queue: &Queue, batch: &NewBatch) -> Result<(), Failure> {
-        let (appended, _) = queue.preview_append(batch, self.batch.append_by.as_deref()).await?;
-        let Some(names) = TaskRef::list(&appended.lookalikes) else { return Ok(()) };
-        failure::say(&format!(
-            "some new rows differ from {names} only in notation or in an unused column"
-        ));
-        if failure::confirm("Queue them all the same?")? {
+    /// Asks before queueing rows that look like earlier ones, or that would run with other settings.
+    async fn confirm(&self, queue: &Queue, batch: &NewBatch) -> Result<(), Failure> {
+        // The preview compares the saved environments.
+        let mut batch = batch.clone();
+        let snapshot = environment::save(queue, &self.state, &mut batch.template.settings)?;
+        let preview = queue.preview_append(&batch, self.batch.append_by.as_deref()).await;
+        queue.release(snapshot).await;
+
+        let doubts = doubts_about(&preview?.0);
+        doubts.iter().for_each(|doubt| failure::say(doubt));
+        if doubts.is_empty() || failure::confirm("Queue them anyway?")? {
             return Ok(());
         }
-        Err(Failure::Refused(
-            "nothing was queued; add --by-value to compare numbers, booleans and dates by value, or --append-by to choose the columns".into(),
-        ))
+        Err(Failure::Refused("nothing was queued".into()))
     }
 
     /// Appends a batch with the environment of this shell.

@@ -32,7 +32,7 @@ pub(super) async fn print(
         )));
     };
     if ran.provenance.changes.is_none() {
-        failure::say(&format!("{task} ran commit {commit:.12} without changes"));
+        failure::say(&format!("{task} ran commit {commit:.12}, and no tracked file was edited"));
     } else {
         show(&read(ran, state)?, pager)?;
         if let Some(files) = ran.unsaved() {
@@ -43,7 +43,9 @@ pub(super) async fn print(
     }
     // The restoring command itself names the task by its id, and needs no advice.
     if out::is_terminal() || !ran.task_id.starts_with(word) {
-        restore_command(ran).inspect(|line| failure::say(&format!("to check it out: {line}")));
+        restore_command(ran).inspect(|line| {
+            failure::say(&format!("to check it out, without untracked and ignored files: {line}"));
+        });
     }
     Ok(())
 }

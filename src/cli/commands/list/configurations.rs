@@ -1,6 +1,7 @@
 //! `leasehold list BATCH --over NAME`.
 
 use leasehold::Queue;
+use leasehold::domain::describe::quoted;
 use leasehold::domain::words::plural;
 use leasehold::internal::{Comparison, Configurations};
 
@@ -17,7 +18,7 @@ pub(super) async fn print(
     list: &List,
 ) -> Result<(), Failure> {
     let tracker = Tracker::of_work(results::READING);
-    let Configurations { configurations: all, total, unsearched, code, mixing, .. } =
+    let Configurations { configurations: all, total, unsearched, code, mixing, split_by, .. } =
         averaged(queue, comparison, &list.over, list.limit() as usize).await?;
     drop(tracker);
     let names: Vec<&String> = all.iter().take(1).flat_map(|it| it.results.keys()).collect();
@@ -29,6 +30,13 @@ pub(super) async fn print(
         let configurations = plural(mixing, "configuration");
         failure::warn(&format!(
             "different versions are averaged together in {configurations}; --by-code separates them"
+        ));
+    }
+    if !split_by.is_empty() {
+        let over = quoted(&[&list.over[..], &split_by].concat().join(","));
+        failure::say(&format!(
+            "some lines differ only in {}, which the command does not use; --over {over} averages them together",
+            split_by.join(", ")
         ));
     }
     let omitted = total - all.len();

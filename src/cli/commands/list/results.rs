@@ -86,7 +86,9 @@ pub(super) async fn read(
     if found.unranked > 0 && !names.is_empty() {
         let tasks = plural(found.unranked, "completed task");
         let name = comparison.sort.split(',').next().unwrap_or_default().trim_start_matches('-');
-        failure::say(&format!("not ranked: {tasks} whose {name} is missing or NaN"));
+        failure::say(&format!(
+            "not ranked: {tasks} without {name}, or with a result that is NaN or infinite"
+        ));
     }
     if found.at_limit > 0 {
         let tasks = plural(found.at_limit, "task");

@@ -29,6 +29,7 @@ pub(super) async fn section(
     };
     let all = &found.configurations;
     let columns = columns_of(all, false, &found.code);
+    let split_by = (!found.split_by.is_empty()).then(|| found.split_by.join(", "));
     let toggled = |name: &str| {
         let others = over.iter().copied().filter(|other| *other != name);
         let names = Vec::from_iter(others.chain((!over.contains(&name)).then_some(name))).join(",");
@@ -55,6 +56,7 @@ pub(super) async fn section(
                         } } } }
                     }
                 }
+                @if let Some(names) = split_by { p.soft { "Some lines differ only in " (harmless(&names)) ", which the command does not use. Average over that too." } }
                 @if all.len() < found.total { p.soft { (all.len()) " of " (found.total) " configurations" } }
             }
         }
