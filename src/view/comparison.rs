@@ -199,12 +199,15 @@ pub(crate) fn columns_of(
     add("PROGRAM", &|it| listed(&it.programs).filter(|_| programs.len() > 1));
     add("TIME", &|it| it.seconds.map(length));
     add("NOTE", &|it| {
+        let explained = it.count + it.failed + it.unfinished + it.replaced + it.removed;
         let counts = [
             (it.failed, "failed"),
             (it.diverged, "diverged"),
+            (it.failed_elsewhere, "failed or diverged on other code"),
             (it.unfinished, "unfinished"),
             (it.replaced, "changed and listed separately"),
-            (it.runs - it.count - it.failed - it.unfinished - it.replaced, "without results"),
+            (it.removed, "removed without --forget"),
+            (it.runs - explained, "without results"),
             (it.earlier, "from before a rerun"),
             (it.inferred, "inferred"),
         ];

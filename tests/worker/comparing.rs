@@ -132,6 +132,7 @@ fn a_configuration_that_failed_or_diverged_ranks_below_those_that_worked() {
             "a\n",
             "removing the evidence changes nothing"
         );
+        assert!(done(bench, list).contains("1 removed without --forget"));
         assert_says(bench, "lh list s --over sed", 1, "its parameters are lr, seed, v");
         assert_says(bench, "lh list s --over seed --sort seed", 1, "it has lr, v, acc");
     });

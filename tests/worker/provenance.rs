@@ -110,6 +110,24 @@ fn a_failure_stays_with_its_version_when_the_retry_runs_another() {
 }
 
 #[test]
+fn a_commit_between_two_seeds_does_not_let_the_lucky_one_win() {
+    on_sqlite(|bench| {
+        repository(bench);
+        let script = r#"test $1$2 != 92 && echo "{\"acc\": $1}""#;
+        fs::write(bench.file("t.sh"), script).unwrap();
+        let append =
+            "lh add --name s --append --each lr=1,9 --each seed=SEEDS -- sh t.sh {lr} {seed}";
+        done(bench, &format!("{COMMIT}; {}", append.replace("SEEDS", "1,")));
+        drain(bench);
+        done(bench, &format!("echo 3 >factor; {COMMIT}; {}", append.replace("SEEDS", "1,2")));
+        drain(bench);
+        let list = "lh list s --over seed --sort=-acc";
+        assert_eq!(cells(bench, &format!("{list} --by-code"), "lr,n"), "1,1\n1,1\n9,1\n9,0\n");
+        assert!(done(bench, list).contains("1 failed or diverged on other code"));
+    });
+}
+
+#[test]
 fn a_patch_has_every_kind_of_edit_and_names_what_is_too_large() {
     on_sqlite(|bench| {
         repository(bench);

@@ -161,28 +161,52 @@ fn a_new_column_tells_rows_apart_only_if_it_is_used() {
 }
 
 #[test]
-fn a_row_of_a_running_batch_is_forgotten_unless_other_rows_depend_on_its_end() {
+fn a_row_of_a_running_batch_is_forgotten_unless_it_counts_towards_a_halt() {
     on_engines(|bench| {
-        for (name, flags) in [("s", ""), ("halting", "--halt-after 2")] {
-            done(
-                bench,
-                &format!("lh add --name {name} --append {flags} --each n=1,2 -- true {{n}}"),
-            );
-            done(bench, &format!("lh cancel {name}.2"));
-        }
-        assert!(typed(bench, "lh remove halting.2 --forget").2.contains("has not finished"));
-        assert!(typed(bench, "lh remove s.2").2.contains("has not finished"));
-        done(bench, "lh remove s.2 --forget");
-        assert_says(
-            bench,
-            "lh add --name s --append --each n=1,2 -- true {n}",
-            0,
-            "1 added as s.2",
-        );
+        fs::write(bench.file("t.sh"), "test $1 != 1").unwrap();
+        let append =
+            |rows| format!("lh add --name s --append --halt-after 2 {rows} -- sh t.sh {{n}}");
+        done(bench, &append("--each n=1"));
         drain(bench);
-        done(bench, "lh wait s");
-        assert_eq!(cells(bench, "lh list s", "n,status"), "1,completed\n2,completed\n");
+        done(bench, &(append("--each n=1..3") + "; lh cancel s.3"));
+        for refused in ["lh remove s.1 --forget", "lh remove s.3"] {
+            assert!(typed(bench, refused).2.contains("has not finished"), "{refused}");
+        }
+        done(bench, "lh remove s.3 --forget");
+        assert_says(bench, &append("--each n=1..3"), 0, "1 added as s.3");
+        drain(bench);
+        assert_eq!(cells(bench, "lh list s", "status"), "failed\ncompleted\ncompleted\n");
         bench.assert_consistent();
+    });
+}
+
+#[test]
+fn an_append_names_a_lost_variable_if_the_code_does() {
+    on_sqlite(|bench| {
+        repository(bench);
+        done(bench, "echo 'echo ${DECAY:-0}' >decay.sh");
+        let append =
+            |count| format!("lh add --name s --append --each n=1..{count} -- sh decay.sh {{n}}");
+        done(bench, &format!("export DECAY=0.1 EDITOR_SESSION=7; {}", append(1)));
+        let (_, _, said) = typed(bench, &append(9));
+        assert!(said.contains("the last: another DECAY in this shell; to replace"), "{said}");
+        assert!(said.contains("`leasehold cancel s.{2..9}`"), "{said}");
+    });
+}
+
+#[test]
+fn an_edited_note_gets_the_flag_that_overlooks_it() {
+    on_sqlite(|bench| {
+        let append = |note: &str, flags: &str| {
+            fs::write(bench.file("runs.csv"), format!("lr,seed,note\n1,1,{note}\n")).unwrap();
+            let add = format!("lh add --name s --append {flags} --each runs.csv");
+            typed(bench, &format!("{add} -- true {{lr}} {{seed}}")).2
+        };
+        append("new", "");
+        let said = append("best", "--dry-run");
+        let flags = said.split_once("append with ").expect(&said).1.lines().next().unwrap();
+        assert_eq!(flags, "--by-value --append-by lr,seed");
+        assert!(append("best", flags).contains("nothing added"));
     });
 }
 
@@ -203,7 +227,8 @@ fn an_append_says_what_differs_from_the_last_row_even_after_a_prune() {
         for part in parts.into_iter().chain(["OMP_NUM_THREADS"]) {
             assert!(said.contains(part), "{part}: {said}");
         }
-        let advice = said.split('`').skip(1).step_by(2);
+        let warning = said.lines().find(|line| line.contains("to replace them")).unwrap();
+        let advice = warning.split('`').skip(1).step_by(2);
         done(bench, &Vec::from_iter(advice).join("; ").replace("leasehold", "lh"));
         assert!(append("", "--timeout 1h", 3).contains("1 added as s.3"));
 

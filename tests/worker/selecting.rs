@@ -24,6 +24,8 @@ fn waiting_rows_are_edited_and_cancelled_by_their_parameters() {
         assert_says(bench, "lh cancel --status queued --where lr=0.5", 2, "TASK");
         assert_says(bench, "lh cancel s --where lr", 2, "put quotes around");
         assert_says(bench, "lh cancel s --where lr=0.5,py=3.1", 1, "repeat --where");
+        assert_says(bench, "lh cancel s --where lr!=0.05", 1, "values that some row has");
+        assert_eq!(cells(bench, "lh list s --where lr!=0.001", "lr"), "0.5\n0.5\n");
         assert_eq!(done(bench, "lh list s --where lr=7"), "no row matches\n");
         assert_eq!(bench.statuses()["queued"], 3);
     });
@@ -61,6 +63,10 @@ fn ended_rows_are_listed_and_retried_by_result_cause_and_code() {
         assert_says(bench, "lh retry s --where cause=memory", 0, "1 task retried");
         assert_says(bench, "lh retry s --where 'acc<0.6'", 0, "2 tasks retried");
         assert_eq!(cells(bench, "lh list s --status queued", "n"), "1\n2\n3\n");
+
+        drain(bench);
+        done(bench, "lh add --name s --append --each n=1..6 -- sh t.sh {n}; lh prune");
+        assert_says(bench, "lh retry s --where acc=nan", 0, "cannot be retried: s.5;");
     });
 }
 

@@ -8,7 +8,7 @@ use leasehold::client::{
 use leasehold::domain::notation::seconds;
 use leasehold::domain::status::Status;
 use leasehold::domain::words::plural;
-use leasehold::internal::{listed_names, parse_memory};
+use leasehold::internal::{Comparison, Condition, listed_names, parse_memory};
 use leasehold::types::Batch;
 use leasehold::{Config, Queue};
 
@@ -155,7 +155,8 @@ impl Retry {
         }
         let code = selection::report("retried", &report.skipped, &report.left_out);
         for batch in &batches {
-            say_if_removed(&queue, batch, self.statuses_in(&batches)).await?;
+            say_if_removed(&queue, batch, self.statuses_in(&batches), &self.rows.conditions)
+                .await?;
         }
         if batches.is_empty() || (report.retried.is_empty() && !report.left_out.is_empty()) {
             return Ok(code);
@@ -253,10 +254,13 @@ async fn say_if_removed(
     queue: &Queue,
     batch: &Batch,
     statuses: Vec<Status>,
+    conditions: &[Condition],
 ) -> Result<(), Failure> {
     let statuses =
         if statuses.is_empty() { vec![Status::Failed, Status::TimedOut] } else { statuses };
-    let rows = queue.batch_tasks(batch, &statuses, 0, u32::MAX).await?;
+    let mut selected = Comparison::of(vec![batch.clone()], &statuses, "");
+    selected.conditions = conditions.to_vec();
+    let rows = selected.ranked(queue, 0, usize::MAX).await?.tasks;
     let names = Vec::from_iter(rows.iter().filter(|row| row.is_removed).map(BatchTask::name));
     if let Some(names) = listed_names(&Vec::from_iter(&names)) {
         failure::say(&format!(

@@ -308,7 +308,7 @@ impl Queue {
             }
         }
         if let Some(row) = earlier.filter(|_| total > offset) {
-            appended.is_by_value = identity.rules.by_value;
+            appended.matching_flags = identity.looser_flags();
             for (index, old) in self.lookalikes(batch, &identity, &places, row, known).await? {
                 appended.resembling.push(task_name(&appended.name, offset + index + 1));
                 appended.lookalikes.push(old);

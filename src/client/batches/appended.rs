@@ -14,8 +14,8 @@ use crate::domain::surroundings::Departure;
 use crate::domain::words::plural;
 use crate::worktree::listed;
 
-/// How many new tasks a command in a warning may name.
-const MAX_NAMED: usize = 12;
+/// A command in a warning gives more new tasks than this as a range.
+const MAX_NAMED: usize = 6;
 
 /// What an append has done.
 #[derive(Debug, Clone, Default)]
@@ -44,7 +44,8 @@ pub struct Appended {
     /// The known rows that the input now has with other values.
     pub(super) edited: Vec<TaskRef>,
     pub(super) is_of_agents: bool,
-    pub(super) is_by_value: bool,
+    /// The flags with which an append would know the `lookalikes`.
+    pub(super) matching_flags: Vec<String>,
     /// Whether nothing was stored, so that there are no new tasks to cancel.
     pub(super) is_preview: bool,
     /// What the new rows do differently than the last earlier one.
@@ -165,11 +166,9 @@ impl Appended {
             let names = self.added.clone().map(|number| quoted(&task_name(&self.name, number)));
             Vec::from_iter(names).join(" ")
         } else {
-            "TASK...".to_owned()
+            format!("{}.{{{}..{}}}", quoted(&self.name), self.added.start, self.added.end - 1)
         };
-        Some(format!(
-            "{warning}; to replace them, run `leasehold cancel {tasks}` and `leasehold remove --forget {tasks}`, and append again"
-        ))
+        Some(format!("{warning}; to replace them, {}, and append again", undoing(&tasks)))
     }
 
     fn lookalike_warning(&self) -> Option<String> {
@@ -179,16 +178,23 @@ impl Appended {
             return None;
         }
         let new = IndexSet::<String>::from_iter(self.resembling.iter().map(|name| quoted(name)));
-        let cancel = format!("run `leasehold cancel {}`", Vec::from_iter(new).join(" "));
-        let flags = if self.is_by_value { "--append-by" } else { "--by-value or --append-by" };
-        let is_list = !self.list.items.is_empty();
-        let advice = match (self.is_preview, is_list) {
-            (true, true) => return Some(WARNING.to_owned()),
-            (true, false) => format!("append with {flags}"),
-            (false, true) => cancel,
-            (false, false) => format!("{cancel}, and append with {flags}"),
-        };
-        Some(format!("{WARNING}; if they are the same work, {advice}"))
+        let new = Vec::from_iter(new).join(" ");
+        let mut steps = Vec::new();
+        if !self.is_preview {
+            let is_list = !self.list.items.is_empty();
+            steps.push(if is_list {
+                format!("run `leasehold cancel {new}`")
+            } else {
+                undoing(&new)
+            });
+        }
+        if !self.matching_flags.is_empty() {
+            steps.push(format!("append with {}", self.matching_flags.join(" ")));
+        }
+        if steps.is_empty() {
+            return Some(WARNING.to_owned());
+        }
+        Some(format!("{WARNING}; if they are the same work, {}", steps.join(", and ")))
     }
 
     fn code_warning(&self) -> Option<String> {
@@ -246,6 +252,10 @@ impl Appended {
         ];
         named.chain(others.into_iter().flatten()).collect()
     }
+}
+
+fn undoing(tasks: &str) -> String {
+    format!("run `leasehold cancel {tasks}` and `leasehold remove --forget {tasks}`")
 }
 
 /// The reasons to ask before an append: its new rows look like earlier ones, or would run with other settings.

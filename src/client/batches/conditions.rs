@@ -79,6 +79,9 @@ impl Comparison {
                 Subject::Result(_) => false,
                 Subject::Code | Subject::Cause => is_name(text),
             });
+            if matches!(subject, Subject::Parameter | Subject::Code) {
+                check_exclusions(condition, &written)?;
+            }
             for (row, value) in rows.iter().zip(&values) {
                 if !value.as_deref().is_some_and(&test) {
                     meeting.remove(&row.task_id);
@@ -109,12 +112,20 @@ pub(super) fn is_name(text: &str) -> bool {
 }
 
 pub(super) fn check(condition: &Condition, column: &HashSet<&str>) -> Result<(), InvalidArgument> {
-    let given = || format!("on {:?}", condition.name());
-    condition.check(column).map_err(|rule| InvalidArgument {
-        what: "the condition",
-        given: given(),
-        rule,
-    })
+    condition.check(column).map_err(|rule| refusal(condition, rule))
+}
+
+/// With a misspelt value, `!=` would select the very rows that the user meant to spare.
+fn check_exclusions(condition: &Condition, column: &HashSet<&str>) -> Result<(), InvalidArgument> {
+    if condition.excludes_unknown_value(column) {
+        return Err(refusal(condition, "give only values that some row has"));
+    }
+    Ok(())
+}
+
+fn refusal(condition: &Condition, rule: &'static str) -> InvalidArgument {
+    let given = format!("selected by {:?}", abridged(&condition.to_string()));
+    InvalidArgument { what: "this batch", given, rule }
 }
 
 /// A name that nothing has is refused, since a misspelt one would silently select no row.
@@ -143,7 +154,7 @@ fn subject_of<'a>(
         _ => {
             let known = Vec::from_iter(parameters.union(results).map(String::as_str)).join(", ");
             let given = format!("selected by {name:?} (it has {})", abridged(&known));
-            let rule = "give a parameter, a result, code or cause";
+            let rule = "give a parameter, a result, code or cause; for the status, use --status";
             Err(InvalidArgument { what: "this batch", given, rule })
         }
     }

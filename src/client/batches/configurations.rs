@@ -78,6 +78,12 @@ pub struct Configuration {
     pub code: Vec<String>,
     /// The programs that its runs have used, as `PATH` has resolved them.
     pub programs: Vec<String>,
+    /// How many other runs with these parameters have failed or diverged on another version of the code, and were not run again.
+    #[serde(skip)]
+    pub failed_elsewhere: usize,
+    /// How many have completed, but lost their results when they were removed by name.
+    #[serde(skip)]
+    pub removed: usize,
     /// The ids of the counted runs that are stored.
     #[serde(skip)]
     pub task_ids: Vec<String>,
@@ -171,8 +177,11 @@ impl Comparison {
             } else {
                 vec![Line { rows, moved_failures: 0 }]
             };
-            for line in lines {
-                let mut summary = self.summarized(&line, changed.cloned(), &table);
+            let summaries =
+                lines.iter().map(|line| self.summarized(line, changed.cloned(), &table));
+            let mut summaries = Vec::from_iter(summaries);
+            share_failures(&lines, &mut summaries);
+            for (line, mut summary) in lines.iter().zip(summaries) {
                 // A single task is a configuration of its own, and is listed under its name.
                 if let [BatchTask { number: 0, task_id, .. }] = line.rows[..] {
                     summary.batches =
@@ -269,6 +278,9 @@ impl Comparison {
                     all.diverged += usize::from(table.divergence.affects(run));
                     counted.push(run);
                 }
+                Some(Status::Completed) if run.is_removed && run.remains.is_none() => {
+                    all.removed += 1;
+                }
                 Some(Status::Failed | Status::TimedOut) => all.failed += 1,
                 Some(status) if !status.is_terminal() => all.unfinished += 1,
                 _ => {}
@@ -306,6 +318,19 @@ struct Table<'a> {
     ranked: Option<&'a ResultColumn>,
     /// Whether any run has its code recorded.
     has_code: bool,
+}
+
+/// A seed that has failed counts against each version of its configuration, until it is run again and works. Otherwise any commit
+/// between two seeds would give the lucky one a clean line of its own.
+fn share_failures(lines: &[Line<'_>], summaries: &mut [Configuration]) {
+    let own =
+        |(line, it): (&Line<'_>, &Configuration)| it.failed - line.moved_failures + it.diverged;
+    let failures = Vec::from_iter(lines.iter().zip(&*summaries).map(own));
+    let total: usize = failures.iter().sum();
+    for (summary, own) in summaries.iter_mut().zip(failures) {
+        summary.failed_elsewhere = total - own;
+        summary.is_sound &= summary.failed_elsewhere == 0;
+    }
 }
 
 fn push_new(all: &mut Vec<String>, text: &str) {

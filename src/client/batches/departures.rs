@@ -1,5 +1,6 @@
 //! Finds what appended rows will do differently than the last row of their batch, whose results they are compared with.
 
+use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
@@ -15,7 +16,7 @@ use crate::process::program;
 use crate::store::ops::{
     batch_members, code_of_batches, last_settings, provenance_of, settings_of,
 };
-use crate::worktree::code::{Filters, Scan, root_of};
+use crate::worktree::code::{Filters, Scan, mentioned, root_of};
 
 impl Queue {
     /// The settings of the row after the number `after`. If its task was removed, returns the copy that the batch keeps.
@@ -57,8 +58,11 @@ impl Queue {
         let directory = here.join(new.settings.cwd.as_deref().unwrap_or_default());
         let on_disk = off_thread(move || {
             let program = other_program(&last, &new, &directory);
-            let departures =
-                Vec::from_iter(program.into_iter().chain(other_exports(&last, &new.settings)));
+            let departures = Vec::from_iter(program.into_iter().chain(other_exports(
+                &last,
+                &new.settings,
+                &directory,
+            )));
             (departures, next_code(&new.settings, &directory))
         });
         let (others, next) = on_disk.await.unwrap_or_default();
@@ -106,15 +110,26 @@ fn other_program(last: &TaskSettings, new: &NewTask, directory: &Path) -> Option
 }
 
 /// Compares the saved environments, as long as the last row still has its own.
-fn other_exports(last: &TaskSettings, new: &TaskSettings) -> Vec<Departure> {
+///
+/// Two terminals differ in many variables. Those count that numerical libraries read, and those that the code names.
+fn other_exports(last: &TaskSettings, new: &TaskSettings, directory: &Path) -> Vec<Departure> {
     let saved = |settings: &TaskSettings| Environment::load(settings.snapshot.as_ref()?).ok();
     let Some((before, now)) = saved(last).zip(saved(new)) else { return Vec::new() };
     let names = before.names().chain(now.names()).filter_map(OsStr::to_str);
-    let names = std::collections::BTreeSet::from_iter(names.filter(|name| shapes_results(name)));
-    let is_explicit = |name: &str| last.env.contains_key(name) || new.env.contains_key(name);
-    let differing =
-        names.into_iter().filter(|name| !is_explicit(name) && before.get(name) != now.get(name));
-    differing.map(|name| Departure::Exported(name.into())).collect()
+    let mut names = Vec::from_iter(BTreeSet::from_iter(names));
+    let erased = before.erased();
+    names.retain(|name| {
+        let is_explicit = last.env.contains_key(*name) || new.env.contains_key(*name);
+        let is_comparable = !is_explicit && !erased.iter().any(|it| it == name);
+        // Another `PATH` matters only if it leads to another program.
+        is_comparable && *name != "PATH" && before.get(name) != now.get(name)
+    });
+
+    // If the code cannot be searched, the warning still names the variables of the libraries.
+    let root = root_of(directory).ok().flatten();
+    let in_code = root.and_then(|root| mentioned(&root, &names).ok()).unwrap_or_default();
+    names.retain(|name| shapes_results(name) || in_code.contains(*name));
+    names.into_iter().map(|name| Departure::Exported(name.into())).collect()
 }
 
 /// The code that a task with these settings would run now. Only a warning depends on it, so an error makes it unknown.

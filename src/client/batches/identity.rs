@@ -2,6 +2,7 @@
 
 use super::NewBatch;
 use crate::domain::batch::{BatchRefusal, RowKey, Rules};
+use crate::domain::describe::quoted;
 use crate::domain::notation::excerpt;
 
 /// The columns that tell the rows of an append apart, and how their values are compared.
@@ -59,6 +60,20 @@ impl Identity {
             return Err(self.refusal(columns));
         }
         self.key_in(columns)
+    }
+
+    /// The flags that would make an append overlook notation and unused columns, as far as it does not already.
+    pub fn looser_flags(&self) -> Vec<String> {
+        let mut flags = Vec::new();
+        if !self.rules.by_value {
+            flags.push("--by-value".to_owned());
+        }
+        let used = self.columns.iter().filter(|name| !self.rules.unused_columns.contains(*name));
+        let used = Vec::from_iter(used.map(String::as_str));
+        if !self.is_chosen && used.len() < self.columns.len() {
+            flags.push(format!("--append-by {}", quoted(&used.join(","))));
+        }
+        flags
     }
 
     fn refusal(&self, columns: &[String]) -> BatchRefusal {

@@ -10,8 +10,8 @@ use crate::domain::pruning::Pruning;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
-    Member, Needs, RowFate, START, UnfinishedBatch, count_stored_members, ended_tasks,
-    having_results, members_among, needs, standing_in,
+    Member, Needs, RowFate, START, count_stored_members, ended_tasks, having_results,
+    members_among, needs, standing_in,
 };
 
 impl Queue {
@@ -143,10 +143,7 @@ impl Queue {
         let compared = self.compared(&found.task_ids, named.as_ref()).await?;
         // A task that stays for a retry can hold its halted batch, and the other way round.
         loop {
-            // A forgotten row leaves its batch altogether, so independent rows run on without it.
-            let holds_rows =
-                |batch: &&UnfinishedBatch| found.fate != RowFate::Forget || batch.has_linked_rows;
-            for batch in needs.batches.iter().filter(holds_rows) {
+            for batch in &needs.batches {
                 let reason = match batch.is_running {
                     true => LeftOutReason::InRunningBatch,
                     false
@@ -157,7 +154,10 @@ impl Queue {
                     }
                     false => LeftOutReason::InHaltedBatch,
                 };
-                let staying = batch.task_ids.iter().filter(|id| going.remove(id));
+                // A forgotten row leaves its batch altogether, so the batch can finish without it.
+                let needed =
+                    if found.fate == RowFate::Forget { &batch.linked_ids } else { &batch.task_ids };
+                let staying = needed.iter().filter(|id| going.remove(id));
                 held.extend(staying.map(|id| (id.clone(), reason(batch.name.clone()))));
             }
             for Compared { name, with_results, selected, stored } in &compared {

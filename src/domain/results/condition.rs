@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 use std::collections::HashSet;
+use std::fmt;
 use std::str::FromStr;
 
 use super::number_in;
@@ -59,6 +60,13 @@ impl FromStr for Condition {
     }
 }
 
+impl fmt::Display for Condition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let sign = OPERATORS.iter().rfind(|(_, it)| *it == self.operator).map_or("", |it| it.0);
+        write!(f, "{}{sign}{}", self.name, self.value)
+    }
+}
+
 impl Condition {
     /// The parameter or the result that it is about.
     pub fn name(&self) -> &str {
@@ -81,6 +89,15 @@ impl Condition {
             return Err("the rows have no percent sign, so give a plain number, such as 0.92");
         }
         Ok(())
+    }
+
+    /// Whether it is a `!=` with a value that `column` lacks in any notation.
+    pub(crate) fn excludes_unknown_value(&self, column: &HashSet<&str>) -> bool {
+        if self.operator != Operator::Differs || column.contains(&*self.value) {
+            return false;
+        }
+        let known: HashSet<String> = column.iter().copied().map(comparable).collect();
+        self.values().any(|value| !known.contains(&comparable(value)))
     }
 
     /// Returns the test for the value of a row.

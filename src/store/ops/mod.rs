@@ -150,7 +150,7 @@ pub(crate) use missed_runs::missed_spans;
 pub(crate) use model_limits::{RecordModelUsage, SetModelLimit};
 pub(crate) use names::{NamesOf, names_beginning_with};
 pub(crate) use namesakes::{Called, Namesake, Preference, called, namesakes, preferred_batch};
-pub(crate) use needed::{DirectoryUser, Needs, UnfinishedBatch, directory_user, needs};
+pub(crate) use needed::{DirectoryUser, Needs, directory_user, needs};
 pub(crate) use neighbours::{Side, neighbours};
 pub(crate) use obstacles::{HostReport, ReportHost, host_reports, siblings, traits_of};
 pub(crate) use on_host::{known_hosts, on_host_among};

@@ -40,9 +40,10 @@ pub(crate) struct Needs {
 pub(crate) struct UnfinishedBatch {
     pub name: String,
     pub is_running: bool,
-    /// Whether a row's end affects other rows, because they run in order or the batch halts after some failures.
-    pub has_linked_rows: bool,
     pub task_ids: Vec<String>,
+    /// Those of them whose end affects other rows: all if the batch has halted or runs in order, and the failures that count
+    /// towards a halt.
+    pub linked_ids: Vec<String>,
 }
 
 pub(crate) fn needs() -> impl Query<Output = Needs> {
@@ -107,22 +108,30 @@ fn unfinished_batches(conn: &mut AnyConn) -> QueryResult<Vec<UnfinishedBatch>> {
     const HALTED: &str = "halt_after IS NOT NULL AND EXISTS (SELECT 1 FROM leasehold_batch_tasks AS m
         JOIN schedule_runs AS r ON r.id = m.task_id
         WHERE m.batch_id = leasehold_batches.id AND m.status = 'cancelled' AND r.status_reason_code = 'run.cancelled.halted')";
-    const LINKED: &str =
-        "(halt_after IS NOT NULL OR EXISTS (SELECT 1 FROM leasehold_batch_tasks AS m
-        WHERE m.batch_id = leasehold_batches.id AND m.follows IS NOT NULL))";
-    let found: Vec<(String, String, bool, bool)> = leasehold_batches::table
+    const IN_ORDER: &str = "EXISTS (SELECT 1 FROM leasehold_batch_tasks AS m
+        WHERE m.batch_id = leasehold_batches.id AND m.follows IS NOT NULL)";
+    let found: Vec<(String, String, Option<i32>, bool, bool)> = leasehold_batches::table
         .filter(sql::<Bool>(&format!("{RUNNING} OR {HALTED}")))
         .select((
             leasehold_batches::id,
             leasehold_batches::name,
+            leasehold_batches::halt_after,
             sql::<Bool>(RUNNING),
-            sql::<Bool>(LINKED),
+            sql::<Bool>(IN_ORDER),
         ))
         .load(conn)?;
-    let batch = |(id, name, is_running, has_linked_rows): (String, _, _, _)| {
-        let task_ids = stored_members(conn, &id, SETTLED)?;
-        Ok(UnfinishedBatch { name, is_running, has_linked_rows, task_ids })
-    };
+    let batch =
+        |(id, name, halt_after, is_running, is_in_order): (String, _, Option<i32>, bool, bool)| {
+            let task_ids = stored_members(conn, &id, SETTLED)?;
+            let linked_ids = if is_in_order || !is_running {
+                task_ids.clone()
+            } else if halt_after.is_some() {
+                stored_members(conn, &id, Condition("status IN ('failed', 'timed_out')"))?
+            } else {
+                Vec::new()
+            };
+            Ok(UnfinishedBatch { name, is_running, task_ids, linked_ids })
+        };
     found.into_iter().map(batch).collect()
 }
 

@@ -6,6 +6,7 @@ mod compare;
 mod patches;
 mod scan;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -22,6 +23,18 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// The root of the checkout that has this directory, if there is one.
 pub(crate) fn root_of(directory: &Path) -> std::io::Result<Option<PathBuf>> {
     Ok(directory.canonicalize()?.ancestors().find(|it| is_checkout(it)).map(Path::to_owned))
+}
+
+/// Returns the words that occur in the files of a checkout. Ignored and binary files are not searched.
+pub(crate) fn mentioned(root: &Path, words: &[&str]) -> Result<BTreeSet<String>> {
+    if words.is_empty() {
+        return Ok(BTreeSet::new());
+    }
+    let options =
+        ["grep", "--untracked", "-IFwoh", "--no-color", "--no-line-number", "--no-column"];
+    let patterns = words.iter().flat_map(|word| ["-e", word]);
+    let found = Git::at(root).timeout(TIMEOUT).optional(options.into_iter().chain(patterns))?;
+    Ok(String::from_utf8_lossy(&found.unwrap_or_default()).lines().map(Into::into).collect())
 }
 
 /// Why edits to the code of a command will not be recorded.
