@@ -14,7 +14,7 @@ use crate::domain::surroundings::Departure;
 use crate::domain::words::plural;
 use crate::worktree::listed;
 
-/// A command in a warning gives more new tasks than this as a range.
+/// Advice lists at most this many new tasks by name. More become a range for the shell, such as `sweep.{3..15}`.
 const MAX_NAMED: usize = 6;
 
 /// What an append has done.
@@ -44,7 +44,7 @@ pub struct Appended {
     /// The known rows that the input now has with other values.
     pub(super) edited: Vec<TaskRef>,
     pub(super) is_of_agents: bool,
-    /// The flags with which an append would know the `lookalikes`.
+    /// The flags that would have made this append skip the rows that resemble the `lookalikes`.
     pub(super) matching_flags: Vec<String>,
     /// Whether nothing was stored, so that there are no new tasks to cancel.
     pub(super) is_preview: bool,

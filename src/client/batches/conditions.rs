@@ -77,7 +77,7 @@ impl Comparison {
             let test = condition.test(|text| match subject {
                 Subject::Parameter => !is_by_value && written.contains(text),
                 Subject::Result(_) => false,
-                Subject::Code | Subject::Cause => is_name(text),
+                Subject::Code | Subject::Cause => is_single_name(text),
             });
             if matches!(subject, Subject::Parameter | Subject::Code) {
                 check_exclusions(condition, &written)?;
@@ -106,8 +106,8 @@ impl Queue {
     }
 }
 
-/// Names of versions and causes are compared as text, since a commit such as 12e3456 is no number.
-pub(super) fn is_name(text: &str) -> bool {
+/// Whether this is one version or cause, and not a list. Those are compared as text, since a commit such as 12e3456 is no number.
+pub(super) fn is_single_name(text: &str) -> bool {
     !text.contains(',')
 }
 

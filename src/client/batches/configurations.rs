@@ -1,6 +1,6 @@
 //! Averages results over some parameters, such as the seed.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use indexmap::{IndexMap, IndexSet};
 use schemars::JsonSchema;
@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::by_code::{self, Line};
 use super::comparison::Scanned;
-use super::conditions::{self, is_name};
+use super::conditions::{self, is_single_name};
 use super::grouping::Groups;
 use super::reported::{Divergence, Reported, number};
 use super::{BatchTask, CodeSpread, Comparison};
@@ -16,7 +16,7 @@ use crate::client::Queue;
 use crate::domain::erased::Sort;
 use crate::domain::json::Map;
 use crate::domain::notation::abridged;
-use crate::domain::results::{CODE, Condition, ResultColumn, ResultColumns, SortOrder};
+use crate::domain::results::{CODE, Condition, ResultColumn, SortOrder};
 use crate::domain::status::Status;
 use crate::domain::words::short_id;
 use crate::error::{Error, InvalidArgument};
@@ -136,19 +136,14 @@ impl Comparison {
     ) -> Result<Configurations, Error> {
         let mut groups = Groups::new(self, queue, over).await?;
         let mut reported = Reported::default();
-        let mut columns = ResultColumns::default();
         let mut code = CodeSpread::default();
         // A condition on the code selects whole lines, which also count the failures of rows that were retried on other code.
         let is_on_code = |it: &Condition| it.name() == CODE && !groups.names.contains(CODE);
         let (on_code, conditions): (Vec<_>, _) =
             self.conditions.iter().cloned().partition(is_on_code);
         let mut add = |row: BatchTask, values: Vec<String>| {
-            let run = row.compared();
-            code.add(run);
-            reported.add(run);
-            if run.status == Some(Status::Completed) {
-                columns.add(&run.parameters, &run.results);
-            }
+            code.add(row.compared());
+            reported.add(row.compared());
             groups.add(row, values);
         };
         let rows = Comparison { conditions, ..self.clone() };
@@ -157,60 +152,41 @@ impl Comparison {
         let names = &groups.names;
         self.check_names(over, names)?;
         let order = SortOrder::parse(&self.sort);
-        let mut columns = columns.columns();
-        columns.retain(|column| reported.is_numeric(&column.name));
+        let columns = reported.numeric_columns();
         self.check_order(&order, names.iter().filter(|it| !over.contains(it)), &columns)?;
         let ranked = order.headings().next().and_then(|heading| {
             columns
                 .iter()
                 .find(|it| it.heading == heading || it.name == heading && !names.contains(heading))
         });
-        let divergence = reported.divergence(&columns, ranked);
-        let table =
-            Table { over, columns: &columns, divergence, ranked, has_code: code.is_known() };
-
+        let divergence = reported.divergence(ranked);
         let task_names = queue.names(&self.task_ids).await?;
+        let has_code = code.is_known();
+        let table = Table { over, columns: &columns, divergence, ranked, has_code, task_names };
+
+        let is_split = (self.by_code || !on_code.is_empty()) && code.is_mixed();
         let mut configurations = Vec::new();
         for (rows, changed) in groups.configurations() {
-            let lines = if (self.by_code || !on_code.is_empty()) && code.is_mixed() {
+            let lines = if is_split {
                 by_code::split(rows, changed, &versions)
             } else {
                 vec![Line { rows, moved_failures: 0 }]
             };
-            let summaries =
-                lines.iter().map(|line| self.summarized(line, changed.cloned(), &table));
-            let mut summaries = Vec::from_iter(summaries);
-            share_failures(&lines, &mut summaries);
-            for (line, mut summary) in lines.iter().zip(summaries) {
-                // A single task is a configuration of its own, and is listed under its name.
-                if let [BatchTask { number: 0, task_id, .. }] = line.rows[..] {
-                    summary.batches =
-                        vec![task_names.get(task_id).cloned().unwrap_or_else(|| short_id(task_id))];
-                }
-                configurations.extend((summary.replaced < line.rows.len()).then_some(summary));
-            }
+            configurations.extend(self.summaries(&lines, changed, &table));
         }
-
         for condition in &on_code {
             conditions::check(condition, &HashSet::new())?;
-            let is_selected = condition.test(is_name);
+            let is_selected = condition.test(is_single_name);
             configurations.retain(|it| it.code.iter().any(|name| is_selected(name)));
             code.retain(is_selected);
         }
 
-        let keyed = |configuration: Configuration| {
-            let mean = |(name, it): (&String, &Statistic)| Some((name.clone(), it.mean?.into()));
-            let means: Map = configuration.results.iter().filter_map(mean).collect();
-            let parameters = Vec::from_iter(configuration.parameters.clone());
-            (order.keys(&parameters, &means, configuration.is_sound), configuration)
-        };
-        let mut all: Vec<_> = configurations.into_iter().map(keyed).collect();
-        all.sort_with(|(a, _), (b, _)| order.compare(a, b));
+        let mut all = sorted(configurations, &order);
         let total = all.len();
-        let mixing = all.iter().filter(|(_, it)| it.code.len() > 1).count();
-        let configurations = all.into_iter().take(limit).map(|(_, it)| it).collect();
+        let mixing = all.iter().filter(|it| it.code.len() > 1).count();
+        all.truncate(limit);
         Ok(Configurations {
-            configurations,
+            configurations: all,
             total,
             unsearched,
             code: code.finish(&versions),
@@ -239,6 +215,20 @@ impl Comparison {
             return Err(InvalidArgument { what: "this batch", given, rule });
         }
         Ok(())
+    }
+
+    /// Sums up the lines of one configuration. A line is left out if all of its rows were changed, and so are listed elsewhere.
+    fn summaries(
+        &self,
+        lines: &[Line<'_>],
+        changed: Option<&String>,
+        table: &Table<'_>,
+    ) -> Vec<Configuration> {
+        let mut summaries =
+            Vec::from_iter(lines.iter().map(|line| self.summarized(line, changed.cloned(), table)));
+        share_failures(lines, &mut summaries);
+        let listed = lines.iter().zip(summaries).filter(|(line, it)| it.replaced < line.rows.len());
+        listed.map(|(_, summary)| summary).collect()
     }
 
     fn summarized(
@@ -286,6 +276,11 @@ impl Comparison {
                 _ => {}
             }
         }
+        // A single task is a configuration of its own, and is listed under its name.
+        if let [BatchTask { number: 0, task_id, .. }] = line.rows[..] {
+            let name = table.task_names.get(task_id).cloned();
+            all.batches = vec![name.unwrap_or_else(|| short_id(task_id))];
+        }
         if let Some(first) = line.rows.first() {
             let fixed = first.parameters.iter().filter(|(name, _)| !table.over.contains(name));
             all.parameters = fixed.cloned().collect();
@@ -318,6 +313,21 @@ struct Table<'a> {
     ranked: Option<&'a ResultColumn>,
     /// Whether any run has its code recorded.
     has_code: bool,
+    /// The names of the single tasks, by their ids.
+    task_names: HashMap<String, String>,
+}
+
+/// Sorts by the means. Configurations with a run that has not worked come last.
+fn sorted(configurations: Vec<Configuration>, order: &SortOrder) -> Vec<Configuration> {
+    let keyed = |configuration: Configuration| {
+        let mean = |(name, it): (&String, &Statistic)| Some((name.clone(), it.mean?.into()));
+        let means: Map = configuration.results.iter().filter_map(mean).collect();
+        let parameters = Vec::from_iter(configuration.parameters.clone());
+        (order.keys(&parameters, &means, configuration.is_sound), configuration)
+    };
+    let mut all = Vec::from_iter(configurations.into_iter().map(keyed));
+    all.sort_with(|(a, _), (b, _)| order.compare(a, b));
+    all.into_iter().map(|(_, configuration)| configuration).collect()
 }
 
 /// A seed that has failed counts against each version of its configuration, until it is run again and works. Otherwise any commit

@@ -4,13 +4,15 @@ use std::collections::HashSet;
 
 use super::BatchTask;
 use crate::domain::json::Value;
-use crate::domain::results::{ResultColumn, is_not_finite, number_in, text_of};
+use crate::domain::results::{ResultColumn, ResultColumns, is_not_finite, number_in, text_of};
 use crate::domain::status::Status;
 
-/// The names of results, by the values that they have in some run.
 #[derive(Default)]
 pub(super) struct Reported {
+    columns: ResultColumns,
+    /// The results that are finite in some run.
     finite: HashSet<String>,
+    /// The results that are NaN or infinite in some run.
     not_finite: HashSet<String>,
 }
 
@@ -19,6 +21,7 @@ impl Reported {
         if run.status != Some(Status::Completed) {
             return;
         }
+        self.columns.add(&run.parameters, &run.results);
         for (name, value) in &run.results {
             if number(value).is_some() {
                 self.finite.insert(name.clone());
@@ -29,17 +32,16 @@ impl Reported {
     }
 
     /// NaN counts as a number, so that a result keeps its column when every run has diverged.
-    pub fn is_numeric(&self, name: &str) -> bool {
-        self.finite.contains(name) || self.not_finite.contains(name)
+    pub fn numeric_columns(&self) -> Vec<ResultColumn> {
+        let mut columns = self.columns.columns();
+        columns.retain(|it| self.finite.contains(&it.name) || self.not_finite.contains(&it.name));
+        columns
     }
 
-    /// Picks the `columns` that are finite in some runs and not in others. One that is never finite, such as an unlimited `clip`,
+    /// Finds the results that are finite in some runs and not in others. One that is never finite, such as an unlimited `clip`,
     /// is no sign of divergence, unless the table is `ranked` by it.
-    pub fn divergence(
-        &self,
-        columns: &[ResultColumn],
-        ranked: Option<&ResultColumn>,
-    ) -> Divergence {
+    pub fn divergence(&self, ranked: Option<&ResultColumn>) -> Divergence {
+        let columns = self.columns.columns();
         let sometimes_finite = columns.iter().filter(|it| self.finite.contains(&it.name));
         let names = sometimes_finite.chain(ranked).map(|it| it.name.clone());
         Divergence(names.filter(|name| self.not_finite.contains(name)).collect())

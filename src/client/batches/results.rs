@@ -59,8 +59,8 @@ impl Queue {
     /// Sorts the tasks of a batch, and returns up to `limit` that follow the first `offset`. No status means any.
     ///
     /// `sort` lists results and parameters, such as `-acc,loss`. A minus sign puts the largest value first. In both directions,
-    /// completed tasks come before those that have failed or diverged, and missing values and NaN come last. Ties keep the order of the batch.
-    /// A row is ranked by the results of [`BatchTask::compared`].
+    /// completed tasks come before those that have failed or diverged, and missing values and NaN come last. Ties keep the order
+    /// of the batch. A row is ranked by the results of [`BatchTask::compared`].
     ///
     /// # Errors
     /// [`Error::Argument`] if the tasks have results, but none with a name in `sort`.
@@ -117,7 +117,7 @@ impl Comparison {
         Ok(Box::pin(self.rank(queue, offset, limit, &divergence)).await?.0)
     }
 
-    /// Ranks the runs that `known` affects last. Also returns the divergence that the rows show.
+    /// Reads the table once. `known` tells which runs have diverged, and the second result is what this reading has found out about that.
     async fn rank(
         &self,
         queue: &Queue,
@@ -160,7 +160,7 @@ impl Comparison {
         let columns = columns.columns();
         self.check_order(&order, parameters.iter(), &columns)?;
         let tasks = best.into_iter().skip(offset).map(|(_, row)| row).collect();
-        let divergence = reported.divergence(&columns, None);
+        let divergence = reported.divergence(None);
         let code = found.code.finish(&versions);
         Ok((BatchResults { columns, tasks, unsearched, code, ..found }, divergence))
     }

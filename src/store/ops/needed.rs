@@ -110,29 +110,31 @@ fn unfinished_batches(conn: &mut AnyConn) -> QueryResult<Vec<UnfinishedBatch>> {
         WHERE m.batch_id = leasehold_batches.id AND m.status = 'cancelled' AND r.status_reason_code = 'run.cancelled.halted')";
     const IN_ORDER: &str = "EXISTS (SELECT 1 FROM leasehold_batch_tasks AS m
         WHERE m.batch_id = leasehold_batches.id AND m.follows IS NOT NULL)";
-    let found: Vec<(String, String, Option<i32>, bool, bool)> = leasehold_batches::table
+    let columns = (
+        leasehold_batches::id,
+        leasehold_batches::name,
+        leasehold_batches::halt_after.is_not_null(),
+        sql::<Bool>(RUNNING),
+        sql::<Bool>(IN_ORDER),
+    );
+    let found: Vec<(String, String, bool, bool, bool)> = leasehold_batches::table
         .filter(sql::<Bool>(&format!("{RUNNING} OR {HALTED}")))
-        .select((
-            leasehold_batches::id,
-            leasehold_batches::name,
-            leasehold_batches::halt_after,
-            sql::<Bool>(RUNNING),
-            sql::<Bool>(IN_ORDER),
-        ))
+        .select(columns)
         .load(conn)?;
-    let batch =
-        |(id, name, halt_after, is_running, is_in_order): (String, _, Option<i32>, bool, bool)| {
-            let task_ids = stored_members(conn, &id, SETTLED)?;
-            let linked_ids = if is_in_order || !is_running {
-                task_ids.clone()
-            } else if halt_after.is_some() {
-                stored_members(conn, &id, Condition("status IN ('failed', 'timed_out')"))?
-            } else {
-                Vec::new()
-            };
-            Ok(UnfinishedBatch { name, is_running, task_ids, linked_ids })
+
+    let mut batches = Vec::new();
+    for (id, name, can_halt, is_running, is_in_order) in found {
+        let task_ids = stored_members(conn, &id, SETTLED)?;
+        let linked_ids = if is_in_order || !is_running {
+            task_ids.clone()
+        } else if can_halt {
+            stored_members(conn, &id, Condition("status IN ('failed', 'timed_out')"))?
+        } else {
+            Vec::new()
         };
-    found.into_iter().map(batch).collect()
+        batches.push(UnfinishedBatch { name, is_running, task_ids, linked_ids });
+    }
+    Ok(batches)
 }
 
 fn stored_members(
