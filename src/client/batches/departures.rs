@@ -111,7 +111,7 @@ fn other_program(last: &TaskSettings, new: &NewTask, directory: &Path) -> Option
 
 /// Compares the saved environments, as long as the last row still has its own.
 ///
-/// Two terminals differ in many variables. Those count that numerical libraries read, and those that the code names.
+/// Two terminals differ in many variables. We report only those that the code mentions, and a few that numerical libraries read.
 fn other_exports(last: &TaskSettings, new: &TaskSettings, directory: &Path) -> Vec<Departure> {
     let saved = |settings: &TaskSettings| Environment::load(settings.snapshot.as_ref()?).ok();
     let Some((before, now)) = saved(last).zip(saved(new)) else { return Vec::new() };

@@ -90,7 +90,7 @@ impl<'a> Groups<'a> {
         })
     }
 
-    /// The unused columns in which configurations differ that are otherwise the same.
+    /// Finds the unused columns that are the only difference between two configurations.
     pub fn splitting_columns(&self) -> Vec<String> {
         let mut first = HashMap::new();
         let mut splitting = BTreeSet::new();

@@ -62,7 +62,7 @@ impl Identity {
         self.key_in(columns)
     }
 
-    /// The flags that would make an append overlook notation and unused columns, as far as it does not already.
+    /// The flags to add so that an append ignores notation and unused columns.
     pub fn looser_flags(&self) -> Vec<String> {
         let mut flags = Vec::new();
         if !self.rules.by_value {

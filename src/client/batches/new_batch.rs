@@ -242,7 +242,7 @@ impl NewBatch {
     pub(super) fn own_rules(&self) -> Rules {
         let used = self.used_columns();
         let mut rules = self.rules.clone();
-        // A command without any of them may look its row up by {index}.
+        // A command that uses no column probably reads the table itself, by {index}.
         if !used.is_empty() {
             let unused = self.parameters.columns().iter().filter(|name| !used.contains(name));
             rules.unused_columns = unused.cloned().collect();

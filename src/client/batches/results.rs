@@ -117,7 +117,7 @@ impl Comparison {
         Ok(Box::pin(self.rank(queue, offset, limit, &divergence)).await?.0)
     }
 
-    /// Reads the table once. `known` tells which runs have diverged, and the second result is what this reading has found out about that.
+    /// Sorts the rows in one scan, and puts the runs that `known` affects last. Also returns the divergence that this scan has found.
     async fn rank(
         &self,
         queue: &Queue,

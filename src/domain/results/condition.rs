@@ -78,7 +78,7 @@ impl Condition {
         self.value.split(',').map(str::trim)
     }
 
-    /// Refuses a condition that would select other rows than it seems to. `column` has the values of all rows.
+    /// Refuses `lr=0.1,seed=1`, and `acc<92%` on fractions, which would both select the wrong rows. `column` has the values of all rows.
     pub(crate) fn check(&self, column: &HashSet<&str>) -> Result<(), &'static str> {
         let is_second_condition = |value: &str| value.contains(SIGNS) && !column.contains(value);
         if !column.contains(&*self.value) && self.values().any(is_second_condition) {
