@@ -7,6 +7,8 @@ pub(super) mod open;
 #[cfg(feature = "postgres")]
 mod postgres;
 mod settings;
+#[cfg(feature = "postgres")]
+mod silence;
 
 #[cfg(feature = "postgres")]
 use std::collections::HashMap;

@@ -166,3 +166,34 @@ fn repeatedly_cut_connections_lose_no_task() {
         );
     });
 }
+
+#[test]
+fn a_worker_replaces_connections_that_a_proxy_no_longer_forwards_and_keeps_its_lease() {
+    on_postgres(|bench| {
+        let proxy = Proxy::to(&bench.place.url);
+        let _worker = worker_through(bench, &proxy, &["--tick", "1s", "-j", "2"]);
+        let held = bench.submit(&sh("echo >>started; until test -e go; do sleep 0.1; done"));
+        bench.until_status(&held, "running");
+        proxy.go_stale();
+        bench.submit(&sh("touch go"));
+        bench.until_status(&held, "completed");
+        assert_eq!((bench.run(&held).lease_attempts, bench.lines("started").len()), (1, 1));
+    });
+}
+
+/// A migration or a query on a large store is silent for longer than any deadline.
+#[test]
+fn a_statement_that_the_server_is_working_on_has_no_deadline() {
+    on_postgres(|bench| {
+        let first = bench.submit(&sh("true"));
+        let mut raw = bench.place.raw();
+        // The sequence counts the starts of the statement, also those that are rolled back.
+        raw.run("CREATE SEQUENCE starts");
+        raw.run(
+            "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+             IF nextval('starts') > 1 THEN RAISE 'it was started again'; END IF; PERFORM pg_sleep(9); RETURN NEW; END $$",
+        );
+        raw.run("CREATE TRIGGER slow BEFORE INSERT ON schedule_runs FOR EACH ROW EXECUTE FUNCTION slow()");
+        assert_ne!(bench.submit(&sh("true")), first);
+    });
+}

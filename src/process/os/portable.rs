@@ -54,6 +54,25 @@ absent! {
     pub(crate) fn send_descriptors(impl AsFd, &[u8], &[BorrowedFd<'_>]) -> Result<usize, Errno>;
 }
 
+#[cfg(feature = "postgres")]
+pub(crate) struct OpenSockets;
+
+#[cfg(feature = "postgres")]
+impl OpenSockets {
+    pub(crate) fn now() -> io::Result<OpenSockets> {
+        Ok(OpenSockets)
+    }
+
+    pub(crate) fn find_new(&self, _: impl FnMut() -> io::Result<()>) -> io::Result<OwnedFd> {
+        Err(Errno::NOSYS.into())
+    }
+}
+
+#[cfg(feature = "postgres")]
+pub(crate) fn bytes_carried(_: impl AsFd) -> Option<u64> {
+    None
+}
+
 pub(crate) fn next_sender(_: &OwnedFd) -> Option<i32> {
     None
 }

@@ -3,11 +3,12 @@
 //! A store that is open for writing also reads only from a server that accepts writes: on a standby that lags, a worker would not
 //! find its leases and would kill its tasks. A reader prefers such a server, and uses a standby while there is none.
 
-use diesel::connection::{Connection, SimpleConnection};
+use diesel::connection::SimpleConnection;
 use diesel::dsl::sql;
 use diesel::sql_types::{Bool, Nullable, Text};
 
 use super::settings::{BUSY_TIMEOUT_MS, Mode};
+use super::silence;
 use crate::store::engine::{AnyConn, BETTER_TARGET};
 use crate::store::error::advice::NOT_COMPILED;
 use crate::store::error::{StoreError, one_line};
@@ -58,7 +59,7 @@ pub(super) fn better_server(target: Option<String>, url: &str, shown: &str) -> O
 fn establish(url: &str, defaults: &str, shown: &str, mode: Mode) -> Result<Session, StoreError> {
     let unreachable =
         |detail: String| StoreError::Unreachable { store: shown.into(), detail: one_line(&detail) };
-    let conn = diesel::PgConnection::establish(&with_defaults(url, defaults)).map_err(|error| {
+    let conn = silence::connect(&with_defaults(url, defaults)).map_err(|error| {
         StoreError::from_libpq(shown, &without_address(&error.to_string(), url))
     })?;
     let mut conn = AnyConn::Postgres(conn);

@@ -22,6 +22,9 @@ struct State {
     silent: AtomicBool,
     /// The number of cuts so far. A cut ends all connections that are older.
     cuts: AtomicU32,
+    /// The number of connections so far. Those below `stale` are never forwarded again.
+    accepted: AtomicU32,
+    stale: AtomicU32,
     closed: AtomicBool,
     refusing: AtomicBool,
     /// Data has arrived during a silence.
@@ -51,6 +54,11 @@ impl Proxy {
     /// From now on the proxy passes nothing on, but keeps all connections open. New connections get no answer.
     pub fn fall_silent(&self) {
         self.state.silent.store(true, Ordering::SeqCst);
+    }
+
+    /// The open connections stay open, but are never forwarded again. New ones work.
+    pub fn go_stale(&self) {
+        self.state.stale.store(self.state.accepted.load(Ordering::SeqCst), Ordering::SeqCst);
     }
 
     pub fn is_holding_data(&self) -> bool {
@@ -116,11 +124,12 @@ fn accept(listener: &TcpListener, server: &str, state: &Arc<State>) {
         let server =
             if server.contains(':') { server.to_owned() } else { format!("{server}:5432") };
         let server = TcpStream::connect(server).unwrap();
+        let number = state.accepted.fetch_add(1, Ordering::SeqCst);
         let unanswered = Arc::<[AtomicUsize; 2]>::default();
         for (way, (from, to)) in [(&client, &server), (&server, &client)].into_iter().enumerate() {
             let (from, to) = (from.try_clone().unwrap(), to.try_clone().unwrap());
             let (state, unanswered) = (state.clone(), unanswered.clone());
-            thread::spawn(move || carry(from, to, &state, born, (way, &unanswered)));
+            thread::spawn(move || carry(from, to, &state, (born, number), (way, &unanswered)));
         }
     }
 }
@@ -129,7 +138,7 @@ fn carry(
     mut from: TcpStream,
     mut to: TcpStream,
     state: &State,
-    born: u32,
+    (born, number): (u32, u32),
     (way, unanswered): (usize, &[AtomicUsize; 2]),
 ) {
     from.set_read_timeout(Some(Duration::from_millis(10))).unwrap();
@@ -142,6 +151,7 @@ fn carry(
         }
         match from.read(&mut bytes) {
             Ok(0) => break,
+            Ok(_) if number < state.stale.load(Ordering::SeqCst) => {}
             Ok(count) => {
                 state.carried[way].fetch_add(count, Ordering::SeqCst);
                 unanswered[1 - way].store(0, Ordering::SeqCst);
