@@ -74,6 +74,12 @@ pub enum Error {
         /// The cause.
         source: std::io::Error,
     },
+    /// The task would run in a checkout on a box, which could not be given the laptop's code.
+    #[error("{source}; the task was not queued")]
+    Checkout {
+        /// What is in the way.
+        source: std::io::Error,
+    },
     /// Two different tasks of a batch have the same idempotency key. Nothing was written.
     #[error(
         "the idempotency key {key:?} already belongs to task {} of this batch, which has a different payload: give each task its own key",
@@ -272,6 +278,7 @@ impl Error {
             Error::Prune(PruneRefusal::Nothing) => "keep_failed",
             Error::Archive { .. } => "archive",
             Error::Output { .. } => "output",
+            Error::Checkout { .. } => "checkout",
             Error::Cursor(CursorRefusal::Unknown { .. }) => "cursor_unknown",
             Error::Cursor(CursorRefusal::Removed { .. }) => "cursor_removed",
             Error::NotFound { .. } => "not_found",

@@ -10,6 +10,9 @@ pub use crate::client::batches::{
 };
 pub use crate::client::billing::{billing_warning, missing_login, overridden_login};
 pub use crate::client::board::{Board, BoardCounts, BoardList, BoardRow, board};
+pub use crate::client::directories::{
+    LeftWork, batch_directories, left_work, scheduled_directories, used_directories,
+};
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::isolated_reply::{isolation_of_reply, set_min_isolation};
 pub use crate::client::pacer::Pacer;
@@ -49,12 +52,13 @@ pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_si
 pub use crate::report::text::wrapped;
 pub use crate::report::work::{joint_advice, mark_of, outdated_check};
 pub use crate::store::meter::{Meter, Reading, Stage};
+pub use crate::store::ops::directories::DirectoryUse;
 pub use crate::worktree::code::Unrecorded;
 pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem};
 pub use crate::worktree::{
-    CASE_MARK, Caveat, DiffFile, DiffRange, Fault, INSTALLED, MIRRORS_MARK, PUBLISHED,
-    PatchOptions, Proposal, REBASED, USERS_REFERENCES, caveats, clash_by_case, displaced_branch,
-    git_command, included_files, lacks_packages,
+    CASE_MARK, Caveat, DiffFile, DiffRange, Fault, Git, INSTALLED, PUBLISHED, PatchOptions,
+    Proposal, REBASED, USERS_REFERENCES, WorktreeError, caveats, clash_by_case, displaced_branch,
+    included_files, is_disposable, lacks_packages, mirror,
 };
 
 /// Such as `a, b, c and 2 more`. Nothing without names.

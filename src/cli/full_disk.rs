@@ -69,7 +69,8 @@ impl FullDisk {
         };
         if let count @ 1.. = outputs.iter().filter(delete).count() {
             let (place, tasks) = (self.state_dir.display(), plural(count, "task"));
-            failure::say(&format!("the disk of {place} is full: deleted the output of {tasks}"));
+            let note = format!("the disk of {place} is full: deleted the output of {tasks}");
+            failure::say(&failure::on_this_machine(&note));
         }
     }
 }

@@ -20,9 +20,8 @@ use std::path::Path;
 
 use leasehold::domain::decode;
 
-use crate::cli::link::forwarded::forwarded;
-use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::Failure;
+use crate::cli::user::user;
 pub(crate) use paths::expand_home;
 
 /// More than any command line can hold, and less than any store refuses.
@@ -39,7 +38,7 @@ pub(crate) fn read_text_as(what: &str, file: Option<&Path>) -> Result<String, Fa
     decoded(what, &read_bytes(what, file)?)
 }
 
-fn decoded(what: &str, bytes: &[u8]) -> Result<String, Failure> {
+pub(crate) fn decoded(what: &str, bytes: &[u8]) -> Result<String, Failure> {
     decode::text(bytes).map_err(|error| unreadable(what, &error))
 }
 
@@ -52,19 +51,7 @@ pub(crate) fn read_key(what: &str, file: &Path) -> Result<Vec<u8>, Failure> {
 
 /// Reads a file as it is, or standard input if there is none.
 pub(crate) fn read_bytes(what: &str, file: Option<&Path>) -> Result<Vec<u8>, Failure> {
-    match (forwarded(), file) {
-        (Some(this), _) => read_all(what, this.read(file, false)),
-        (None, Some(path)) => read_all(what, File::open(expand_home(path)?)),
-        (None, None) => read_all(what, Ok(io::stdin())),
-    }
-}
-
-/// Whether a path of the command line is a directory, or `None` if nothing is found there.
-pub(crate) fn find(path: &str) -> Result<Option<bool>, Failure> {
-    if let Some(this) = forwarded() {
-        return Ok(this.ask(Ask::Find(path.into()))?);
-    }
-    Ok(expand_home(path)?.metadata().ok().map(|found| found.is_dir()))
+    read_all(what, user().open(file, false))
 }
 
 fn read_all(what: &str, source: io::Result<impl Read>) -> Result<Vec<u8>, Failure> {

@@ -23,6 +23,7 @@ mod studio_worker;
 mod supervisor;
 mod unattended;
 mod uncommitted;
+mod user;
 mod watch;
 mod web;
 
@@ -97,6 +98,7 @@ verbs! {
     #[command(visible_alias = "logs")]
     Log(log::Log),
     Diff(commands::diff::Diff),
+    Fetch(commands::fetch::Fetch),
     Wait(wait::Wait),
     Why(Box<why::Why>),
     #[command(visible_alias = "kill")]
@@ -178,7 +180,7 @@ pub(crate) fn main() -> ExitCode {
             }
             return Ok(remote::relay::run().map(|()| ExitCode::SUCCESS)?);
         }
-        link::forwarded::forwarded().iter().for_each(|this| this.set_up());
+        remote::queueing::set_up();
         let Some(cli) = parse()? else { return Ok(ExitCode::SUCCESS) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let code = runtime.block_on(run(&cli));
@@ -297,7 +299,11 @@ fn run_without_queue(cli: &Cli) -> Result<ExitCode, Failure> {
 
 async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
     let store = &cli.store;
-    if let Some(target) = remote::target(store, &cli.matches)? {
+    if let Some(extent) = remote::survey::requested() {
+        return boxed(|| remote::survey::answer(store, extent)).await.map(|()| ExitCode::SUCCESS);
+    }
+    let call = remote::Call::new(cli.verb.as_ref(), &cli.matches);
+    if let Some(target) = remote::target(store, call)? {
         if let Some(Verb::Init(init)) = &cli.verb
             && !init.prepare_laptop(&target, store)?
         {
@@ -307,15 +313,13 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
             Some(Verb::Doctor(doctor)) if IS_CLIENT => doctor.check_client(Some(&target.host))?,
             _ => true,
         };
-        let code = boxed(|| remote::laptop::run(&target, remote::Call(&cli.matches))).await?;
+        let code = boxed(|| remote::laptop::run(&target, call)).await?;
         return Ok(if is_sound { code } else { ExitCode::FAILURE });
     }
     if IS_CLIENT {
         return run_without_queue(cli);
     }
-    if let Some(this) = link::forwarded::forwarded().filter(|this| this.submits) {
-        boxed(|| remote::before_submit::run(this, store)).await;
-    }
+    remote::queueing::prepare();
     if !cli.verb.as_ref().is_some_and(Verb::needs_no_warning) {
         store.warn_of_network();
     }
@@ -363,6 +367,7 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::List(verb) => boxed(|| verb.run(store)).await,
         Verb::Show(verb) => boxed(|| verb.run(store)).await,
         Verb::Diff(verb) => boxed(|| verb.run(store)).await,
+        Verb::Fetch(verb) => boxed(|| verb.run(store)).await,
         Verb::History(verb) => boxed(|| verb.run(store)).await,
         Verb::Steps(verb) => boxed(|| verb.run(store)).await,
         Verb::Events(verb) => boxed(|| verb.run(store)).await,

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use leasehold::internal::git_command;
+use leasehold::internal::Git;
 use serde::{Deserialize, Serialize};
 
 /// A forwarded command gets the names in a variable, and Linux limits that to 128 KiB.
@@ -43,12 +43,7 @@ impl Uncommitted {
     }
 
     pub(crate) fn read(root: &Path, inputs: &[PathBuf]) -> io::Result<Uncommitted> {
-        let mut git = git_command(root, None).map_err(|why| io::Error::other(why.to_string()))?;
-        let output = git.args(Uncommitted::arguments(root, inputs)).output()?;
-        if !output.status.success() {
-            return Err(io::Error::other(String::from_utf8_lossy(&output.stderr).into_owned()));
-        }
-        Ok(Uncommitted::parse(&String::from_utf8_lossy(&output.stdout)))
+        Ok(Uncommitted::parse(&Git::at(root).text(Uncommitted::arguments(root, inputs))?))
     }
 
     /// Whether a laptop may send these names to its box.

@@ -18,6 +18,7 @@ use crate::cli::args::operator::identity;
 use crate::cli::args::store::StateOption;
 use crate::cli::args::web::{ADDRESS, ClientOptions, WebOptions};
 use crate::cli::config;
+use crate::cli::link::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::shell::users_shell;
@@ -130,6 +131,7 @@ pub(crate) fn settings(
         shell: users_shell(),
         prepare: Box::new(limits::of_kind),
         limits: limits::known(),
+        before_change: forwarded::refresher(),
         metrics: None,
         owner: None,
         reviewer: None,

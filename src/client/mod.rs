@@ -15,6 +15,7 @@ mod costs;
 mod deadlocks;
 mod dependency_graph;
 mod detail;
+pub(crate) mod directories;
 mod draft;
 mod edit;
 pub(crate) mod environment;

@@ -14,6 +14,7 @@ use resume::Checkpoints;
 
 use super::batches::{BYPASSED, Patches};
 use super::copy::{as_submitted, check_retryable, copy_of};
+use super::directories::catch_up;
 use super::environment::{Queued, Renewed};
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::selection::{Selected, Selection};
@@ -435,6 +436,8 @@ impl Queue {
                 Some(_) => 0,
                 None => roots.len(),
             };
+            let new = prepared.operation.copies.values().flatten();
+            catch_up(Vec::from_iter(new.map(|copy| &copy.settings))).await?;
             let insert = self.insert(prepared.operation.clone(), &ids);
             // A round that is repeated must not pass its tasks twice.
             let insert = self.meter.count(if round == 0 { roots.len() } else { 0 }, insert, copied);

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 
+use super::directories::catch_up;
 use super::{Draft, NewTask, Queue};
 use crate::domain::json;
 use crate::domain::missed::{self, MissedRuns, Span};
@@ -289,6 +290,7 @@ impl Queue {
             let now = self.shared.clock.now();
             let (id, fire) = Fire::by_hand(&schedule, now, &*self.shared.ids)
                 .map_err(ScheduleRefusal::Unreadable)?;
+            catch_up(fire.task.as_ref().ok().map(|submit| &submit.settings)).await?;
             // It may fire by itself at this moment, and is then read again.
             if self.insert(fire, &[&id]).await? != Some(Fired::Lost) {
                 return Ok(id);

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::join;
 
+use super::directories::catch_up;
 use super::validate::Validator;
 use super::worktrees::Origins;
 use super::{Found, NewTask, Queue, Shared, graph, sizes, sleep};
@@ -65,6 +66,7 @@ impl Queue {
     pub async fn submit(&self, task: impl Into<NewTask>) -> Result<String, Error> {
         let (task, mut known) = (task.into().after_base(), Known::new(&self.shared));
         let submit = self.prepared(task, &HashSet::new(), &mut known).await?;
+        catch_up([&submit.settings]).await?;
         self.store_one(&Arc::new(submit)).await
     }
 
@@ -169,7 +171,10 @@ impl Queue {
                 .into()),
                 None => self.prepared(task, &HashSet::new(), known).await,
             };
-            checked.push(submit);
+            checked.push(match submit {
+                Ok(submit) => catch_up([&submit.settings]).await.map(|()| submit),
+                refused => refused,
+            });
         }
         // With one time, the store records their submitter only once. Their ids keep them in order.
         if has_sorted_ids && checked.iter().flatten().all(Submit::is_bare) {
@@ -237,6 +242,7 @@ impl Queue {
         }
         let order = graph::linked(&mut submits, &names)
             .map_err(|(place, error)| Error::Batch { refused: vec![(place, error)], of })?;
+        catch_up(Vec::from_iter(submits.iter().map(|submit| &submit.settings))).await?;
         let submits: Vec<_> = submits.into_iter().map(Arc::new).collect();
         // A task is stored after those that it waits for.
         let in_order: Vec<_> = order.iter().map(|place| Arc::clone(&submits[*place])).collect();

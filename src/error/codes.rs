@@ -11,6 +11,7 @@ pub const ERROR_CODES: &[(&str, &str)] = &[
     ("args_not_json", "The arguments are not strict JSON, or are nested too deeply."),
     ("argument", "An argument of the call is invalid."),
     ("batch_refused", "A task of an atomic batch was rejected, so nothing was queued."),
+    ("checkout", "The task would run in a checkout on a box, which cannot be given your code."),
     ("command_not_allowlisted", "The program is not on the allow-list."),
     ("cursor_removed", "The events after this cursor have been removed."),
     ("cursor_unknown", "The event cursor does not belong to this store."),

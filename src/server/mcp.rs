@@ -804,6 +804,9 @@ impl ServerHandler for Mcp {
         let refused = |problem: Problem| {
             CallToolResult::error(vec![ContentBlock::text(problem.detail)]).into()
         };
+        if !is_read_only {
+            self.web.prepare_for_change().await;
+        }
         let mcp = self.clone();
         let call =
             async move { Box::pin(mcp.call(&request.name, arguments, &context, deadline)).await };

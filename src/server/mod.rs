@@ -97,6 +97,8 @@ pub(crate) struct Settings {
     pub prepare: Box<dyn Fn(NewTask) -> NewTask + Send + Sync>,
     /// The limits that new tasks may name although nobody has made them yet, with their slots.
     pub limits: Vec<(String, Option<u32>)>,
+    /// Runs before each request that may change something. It blocks.
+    pub before_change: Option<fn()>,
     pub metrics: Option<PrometheusHandle>,
     pub owner: Option<Box<dyn Owner>>,
     /// The same store with an `owner`, for the requests that [`reviewer`] names.
@@ -131,6 +133,7 @@ pub(crate) struct Common {
     variables: Vec<String>,
     prepare: Box<dyn Fn(NewTask) -> NewTask + Send + Sync>,
     limits: Vec<(String, Option<u32>)>,
+    before_change: Option<fn()>,
     metrics: Option<PrometheusHandle>,
     owner: Option<Box<dyn Owner>>,
     reviewer: Option<Arc<Web>>,
@@ -161,6 +164,7 @@ impl Web {
             variables,
             prepare,
             limits,
+            before_change,
             metrics,
             owner,
             reviewer,
@@ -180,6 +184,7 @@ impl Web {
             shell,
             prepare,
             limits,
+            before_change,
             metrics,
             owner,
             reviewer: reviewer.map(Arc::new),
@@ -195,6 +200,13 @@ impl Web {
     /// For a client that has started this process, and so shares its directory.
     pub(crate) fn in_this_directory(self) -> Web {
         Web { queue: self.queue.in_directory("."), ..self }
+    }
+
+    async fn prepare_for_change(&self) {
+        if let Some(prepare) = self.before_change {
+            // It reports its own problems.
+            let _ = tokio::task::spawn_blocking(prepare).await;
+        }
     }
 
     /// For a page that shows only a line of each task.
@@ -304,6 +316,7 @@ async fn serve(
             .configure(mcp::routes)
             .route("/metrics", web::get().to(metrics::render))
             .default_service(web::to(pages::missing))
+            .wrap(from_fn(prepare_for_change))
             .wrap(from_fn(identify))
             .wrap(from_fn(recheck::apply))
             .wrap(from_fn(prefix::apply))
@@ -333,6 +346,16 @@ async fn serve(
     actix_web::rt::spawn(metrics::keep_up(web.metrics.clone()));
     let _ = started.send(server.handle());
     server.await
+}
+
+async fn prepare_for_change<B: MessageBody + 'static>(
+    request: ServiceRequest,
+    next: Next<B>,
+) -> Result<ServiceResponse<B>, actix_web::Error> {
+    if let Some(web) = request.app_data::<Data<Web>>().filter(|_| !request.method().is_safe()) {
+        web.prepare_for_change().await;
+    }
+    next.call(request).await
 }
 
 /// Refuses requests of other web sites, before anything else looks at them.

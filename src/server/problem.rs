@@ -165,6 +165,7 @@ impl From<Error> for Problem {
             | Error::IsBatch { .. }
             | Error::Retry(_)
             | Error::Edit(_)
+            | Error::Checkout { .. }
             | Error::Schedule(ScheduleRefusal::Exists(_)) => 409,
             Error::Cursor(_) => 410,
             Error::Submit(_) | Error::Settings(_) if error.code() == "command_not_allowlisted" => {

@@ -7,6 +7,7 @@ use leasehold::client::{BatchTask, Provenance};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::words::short_id;
 use leasehold::internal::RanCode;
+use leasehold::internal::mirror::users_path;
 
 /// A heading, and the value of a run.
 pub(crate) type Column = (&'static str, fn(&BatchTask) -> Option<String>);
@@ -55,10 +56,11 @@ pub(crate) fn restore_command(ran: &RanCode) -> Option<String> {
     let (repository, _) = ran.checkout()?;
     let commit = ran.provenance.commit.as_ref()?;
     let id = short_id(&ran.task_id);
-    let copy = quoted(&format!("{repository}-{id}"));
+    let users_checkout = users_path(repository)?;
+    let copy = quoted(&format!("{users_checkout}-{id}"));
     let commit = quoted(&format!("{commit:.12}"));
     let mut command =
-        format!("git -C {} worktree add --detach {copy} {commit}", quoted(repository));
+        format!("git -C {} worktree add --detach {copy} {commit}", quoted(&users_checkout));
     if Path::new(repository).join(".gitmodules").exists() {
         command += &format!(" && git -C {copy} submodule update --init --recursive");
     }

@@ -5,6 +5,7 @@ use leasehold::domain::describe::quoted;
 use leasehold::domain::secret::masked;
 use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::why::{Finding, Short};
+use leasehold::internal::mirror::users_path;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -98,11 +99,14 @@ impl Merges {
         });
         let discarded = report.discarded.iter().map(|gone| {
             let (task, branch, commit) = (&gone.task, gone.branch.clone(), gone.commit.clone());
-            let place = gone.other_repository.as_ref().map(|path| format!("-C {} ", quoted(path)));
-            let message = match (&branch, &commit) {
-                (Some(branch), Some(commit)) => format!(
-                    "{task}: deleted {branch}; for 30 days, `git {}branch {} {commit:.12}` restores it",
-                    place.unwrap_or_default(),
+            // A laptop can restore a branch only in a clone that it has.
+            let place = match &gone.other_repository {
+                Some(path) => users_path(path).map(|path| format!("-C {} ", quoted(&path))),
+                None => Some(String::new()),
+            };
+            let message = match (&branch, commit.as_ref().zip(place)) {
+                (Some(branch), Some((commit, place))) => format!(
+                    "{task}: deleted {branch}; for 30 days, `git {place}branch {} {commit:.12}` restores it",
                     quoted(branch)
                 ),
                 (Some(branch), None) => format!("{task}: deleted {branch}"),

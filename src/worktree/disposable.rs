@@ -88,7 +88,7 @@ pub(super) fn is_cache(path: &Path) -> bool {
 }
 
 /// Whether an ignored file is worth less than the disk space of its tree.
-pub(super) fn is_disposable(path: &Path) -> bool {
+pub fn is_disposable(path: &Path) -> bool {
     is_cache(path) || LOCK_FILES.iter().any(|name| path.ends_with(name))
 }
 

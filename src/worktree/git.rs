@@ -5,7 +5,7 @@
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::CommandExt;
@@ -70,11 +70,12 @@ pub(crate) fn is_repository_variable(name: &OsStr) -> bool {
 
 /// The directory, environment and configuration of git calls.
 #[derive(Debug, Clone)]
-pub(super) struct Git {
+pub struct Git {
     directory: PathBuf,
     variables: Vec<(OsString, OsString)>,
     config: Vec<(OsString, OsString)>,
-    lock: Option<Arc<File>>,
+    input: Option<Arc<File>>,
+    output: Option<Arc<File>>,
     _scratch: Option<Arc<Scratch>>,
     timeout: Duration,
 }
@@ -98,13 +99,22 @@ struct Output {
 }
 
 impl Git {
-    pub(super) fn at(directory: impl Into<PathBuf>) -> Git {
-        let (variables, config) = (Vec::new(), Vec::new());
-        let directory = directory.into();
-        Git { directory, variables, config, lock: None, _scratch: None, timeout: TIMEOUT }
+    /// git in a directory, without hooks or variables that lead to another repository.
+    pub fn at(directory: impl Into<PathBuf>) -> Git {
+        Git {
+            directory: directory.into(),
+            variables: Vec::new(),
+            config: Vec::new(),
+            input: None,
+            output: None,
+            _scratch: None,
+            timeout: TIMEOUT,
+        }
     }
 
-    pub(super) fn variable(mut self, name: impl AsRef<OsStr>, value: impl AsRef<OsStr>) -> Git {
+    /// Sets a variable of each call. `PATH` also decides where git is found.
+    #[must_use]
+    pub fn variable(mut self, name: impl AsRef<OsStr>, value: impl AsRef<OsStr>) -> Git {
         self.variables.push((name.as_ref().into(), value.as_ref().into()));
         self
     }
@@ -120,7 +130,30 @@ impl Git {
 
     /// Each call holds this lock, also after this process has been killed.
     pub(super) fn holding(self, lock: &Arc<File>) -> Git {
-        Git { lock: Some(Arc::clone(lock)), ..self }
+        Git { input: Some(Arc::clone(lock)), ..self }
+    }
+
+    /// Each call has this file as its standard input.
+    #[must_use]
+    pub fn reading(self, file: File) -> Git {
+        Git { input: Some(Arc::new(file)), ..self }
+    }
+
+    /// Each call writes its standard output to this file, and returns none.
+    #[must_use]
+    pub fn printing_to(self, file: File) -> Git {
+        Git { output: Some(Arc::new(file)), ..self }
+    }
+
+    /// As [`Git::text`], with this standard input.
+    pub fn feed(self, args: &[&str], input: &str) -> Result<String> {
+        let (reader, mut writer) = io::pipe()?;
+        std::thread::scope(|scope| {
+            // If git exits before it has read everything, its own error says why.
+            scope.spawn(move || writer.write_all(input.as_bytes()));
+            let git = self.reading(OwnedFd::from(reader).into());
+            git.text(args)
+        })
     }
 
     /// New objects go to this directory, which is deleted when the last clone of this value is dropped.
@@ -162,20 +195,17 @@ impl Git {
     }
 
     /// Returns the standard output.
-    pub(super) fn run(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<Vec<u8>> {
+    pub fn run(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<Vec<u8>> {
         self.call(args, usize::MAX, false).map(|(_, output)| output)
     }
 
     /// Returns the standard output without its last line break.
-    pub(super) fn text(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<String> {
+    pub fn text(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<String> {
         self.run(args).map(|output| line(&output))
     }
 
     /// Returns nothing for exit code 1, with which git answers no.
-    pub(super) fn optional(
-        &self,
-        args: impl IntoIterator<Item: AsRef<OsStr>>,
-    ) -> Result<Option<Vec<u8>>> {
+    pub fn optional(&self, args: impl IntoIterator<Item: AsRef<OsStr>>) -> Result<Option<Vec<u8>>> {
         self.answer(args).map(|(is_yes, output)| is_yes.then_some(output))
     }
 
@@ -188,7 +218,7 @@ impl Git {
     }
 
     /// The git directory that all worktrees of the repository share.
-    pub(super) fn common_dir(&self) -> Result<PathBuf> {
+    pub fn common_dir(&self) -> Result<PathBuf> {
         let output = self.run(["rev-parse", "--path-format=absolute", "--git-common-dir"])?;
         Some(PathBuf::from(OsStr::from_bytes(output.trim_ascii_end())))
             .filter(|path| path.is_absolute())
@@ -205,13 +235,13 @@ impl Git {
     }
 
     /// The id of the object that a revision names, if it exists.
-    pub(super) fn resolve(&self, revision: &str) -> Result<Option<String>> {
+    pub fn resolve(&self, revision: &str) -> Result<Option<String>> {
         let id = self.optional(["rev-parse", "--quiet", "--verify", revision])?;
         Ok(id.map(|id| line(&id)))
     }
 
     /// Whether `commit` is `descendant` or part of its history.
-    pub(super) fn is_ancestor(&self, commit: &str, descendant: &str) -> Result<bool> {
+    pub fn is_ancestor(&self, commit: &str, descendant: &str) -> Result<bool> {
         Ok(commit == descendant
             || self.optional(["merge-base", "--is-ancestor", commit, descendant])?.is_some())
     }
@@ -284,19 +314,14 @@ impl Git {
             command.env(format!("GIT_CONFIG_VALUE_{index}"), value);
             command.env("GIT_CONFIG_COUNT", (index + 1).to_string());
         }
-        let lock = self.lock.as_ref().map(|lock| lock.try_clone()).transpose()?;
-        command.stdin(lock.map_or_else(Stdio::null, Stdio::from));
-        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        let copy = |file: &Option<Arc<File>>| file.as_deref().map(File::try_clone).transpose();
+        command.stdin(copy(&self.input)?.map_or_else(Stdio::null, Stdio::from));
+        command.stdout(copy(&self.output)?.map_or_else(Stdio::piped, Stdio::from));
+        command.stderr(Stdio::piped());
         // Ctrl-C in the worker's terminal must not interrupt a commit.
         command.process_group(0);
         Ok(command)
     }
-}
-
-/// git in a directory, without hooks or variables that lead to another repository.
-pub fn git_command(directory: &Path, path: Option<&OsStr>) -> io::Result<Command> {
-    let own = std::env::var_os("PATH");
-    Git::at(directory).command("git".as_ref(), &absolute_only(path.or(own.as_deref())))
 }
 
 /// Reads both outputs of a child and waits for it. It is killed after `timeout`, or `limit` bytes of standard output.

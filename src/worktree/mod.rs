@@ -25,6 +25,7 @@ mod inspect;
 mod lines;
 mod links;
 mod merge;
+pub mod mirror;
 mod open;
 mod origin;
 mod populate;
@@ -54,7 +55,8 @@ pub use caveats::caveats;
 pub(crate) use checkouts::checkouts_of;
 pub use diff::DiffRange;
 pub(crate) use diff::{RawDiff, committed_diff};
-pub use git::git_command;
+pub use disposable::is_disposable;
+pub use git::Git;
 pub(crate) use git::is_repository_variable;
 pub use include::included_files;
 pub(crate) use inspect::Inspection;
@@ -66,7 +68,7 @@ pub use merge::{PUBLISHED, REBASED, USERS_REFERENCES};
 pub(crate) use open::{Request, Session, Start};
 pub(crate) use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin};
-pub use project::{Caveat, INSTALLED, MIRRORS_MARK, Proposal, lacks_packages};
+pub use project::{Caveat, INSTALLED, Proposal, lacks_packages};
 pub(crate) use project::{Needs, Project, Role, data_directory, view_in_place};
 pub use proof::faults::Fault;
 pub(crate) use proof::{Experiments, PLANTED_MESSAGE};
@@ -86,7 +88,9 @@ pub(crate) const BASE: &str = "LEASEHOLD_BASE";
 
 /// Why a step failed, for the user.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum WorktreeError {
+#[non_exhaustive]
+#[expect(missing_docs, reason = "each has its message")]
+pub enum WorktreeError {
     #[error("{0}")]
     Failed(String),
     #[error("git is not installed, or not in PATH")]
@@ -101,6 +105,16 @@ pub(crate) enum WorktreeError {
     TooLarge { mib: u64, directory: String },
     #[error(transparent)]
     Io(#[from] io::Error),
+}
+
+impl From<WorktreeError> for io::Error {
+    fn from(error: WorktreeError) -> io::Error {
+        match error {
+            WorktreeError::Io(error) => error,
+            WorktreeError::Git { ref why, .. } => io::Error::new(space::error_kind(why), error),
+            error => io::Error::other(error),
+        }
+    }
 }
 
 type Result<T, E = WorktreeError> = std::result::Result<T, E>;

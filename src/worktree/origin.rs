@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::WorktreeError;
 use super::git::Git;
+use super::mirror::{users_branch, users_head};
 use super::tree::Record;
 use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
@@ -40,16 +41,16 @@ pub(crate) fn find_origin(
     let git = Git::at(directory).timeout(TIMEOUT);
     let git = path.into_iter().fold(git, |git, path| git.variable("PATH", path));
     let (repository, subdirectory) = locate(&git, directory)?;
-    let commit = match (git.resolve(&format!("{}^{{commit}}", base.unwrap_or("HEAD")))?, base) {
+    let head = users_head(&git, repository.as_ref())?;
+    let revision = with_head(base.unwrap_or("HEAD"), head);
+    let commit = match (git.resolve(&format!("{revision}^{{commit}}"))?, base) {
         (Some(commit), _) => commit,
         (None, Some(base)) => return Err(OriginError::NoRevision(base.into())),
         (None, None) => return Err(OriginError::NoCommits),
     };
     let name = match base.filter(|base| *base != "HEAD") {
         Some(base) => base.to_owned(),
-        None => Some(git.text(["branch", "--show-current"])?)
-            .filter(|name| !name.is_empty())
-            .unwrap_or("HEAD".into()),
+        None => users_branch(&git, repository.as_ref())?.unwrap_or("HEAD".into()),
     };
     if git.resolve(&format!("{commit}:{subdirectory}"))?.is_none() {
         return Err(OriginError::NotCommitted(name));
@@ -64,6 +65,12 @@ pub(crate) fn find_origin(
         name,
         has_uncommitted,
     })
+}
+
+/// Replaces `HEAD` in a revision such as `HEAD~2` or `@^`.
+fn with_head(revision: &str, head: &str) -> String {
+    let (start, steps) = revision.split_at(revision.find(['~', '^']).unwrap_or(revision.len()));
+    if matches!(start, "HEAD" | "@") { format!("{head}{steps}") } else { revision.into() }
 }
 
 /// Whether the checkout of a directory has uncommitted changes.

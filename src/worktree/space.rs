@@ -1,5 +1,6 @@
 //! Trees that do not fit on the disk. The store is often on the same one, so such a tree would stop the whole queue.
 
+use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 
 use super::remove::walk;
@@ -17,6 +18,17 @@ const MIN_GAIN: u64 = 1 << 20;
 /// Whether an error of git or of this program means that a disk is full. Neither is translated.
 pub(crate) fn is_no_space(message: &str) -> bool {
     message.contains("No space left on device")
+}
+
+/// The kind of error that a message of git describes.
+pub(super) fn error_kind(message: &str) -> ErrorKind {
+    if is_no_space(message) || message.contains("Out of diskspace") {
+        ErrorKind::StorageFull
+    } else if message.contains("Disk quota exceeded") {
+        ErrorKind::QuotaExceeded
+    } else {
+        ErrorKind::Other
+    }
 }
 
 impl Tree {

@@ -47,6 +47,8 @@ SSHD, LINK = ("127.0.0.1", 22), ("127.0.0.1", 2222)
 SSHD_LOG = ROOT / "sshd.log"
 CONTROL = ROOT / "link"
 CLIENT = os.environ.get("CLIENT")
+# The program of an earlier release, for test_versions.py.
+EARLIER = os.environ.get("EARLIER")
 CLIENT_TMPDIR = f"/var/tmp/folders/zz/{'x' * 30}/T/"
 LIKE_MACOS = ("/usr/bin/python3", "-IS", "-c", Path(__file__).with_name("like_macos.py").read_text())
 
@@ -183,13 +185,14 @@ def start_agents():
 class Pair:
     """Starts both hosts. They end with the calling process, which `isolated` must have started."""
 
-    def __init__(self, binary, *, has_agents=False, sshd_settings=""):
+    def __init__(self, binary, *, has_agents=False, sshd_settings="", earlier_on=None):
         team.create_root()
         team.replace_system_files(HOSTS, {"sshd": 61000})
         # The namespace outside the hosts is the box's network, with sshd and the model.
         run("sh", "-c", "ip netns add laptop && ip -n laptop link set lo up")
         for host in HOSTS.values():
-            host.install(CLIENT if CLIENT and host is LAPTOP else binary)
+            current = CLIENT if CLIENT and host is LAPTOP else binary
+            host.install(EARLIER if host is earlier_on else current)
         BOX.write(".profile", PROFILE)
         BOX.write(".bashrc", BASHRC)
         if has_agents:

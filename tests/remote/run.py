@@ -2,6 +2,7 @@
 """Runs the tests of `--remote`, each with its own laptop and box. Needs root. `.ci/remote` calls this.
 
 With CLIENT, which pair.py describes, the tests of a queue on the laptop give way to those of test_client.py.
+With EARLIER, only those of test_versions.py run.
 """
 
 import argparse
@@ -65,6 +66,7 @@ def main():
     found = flatten(loader.discover(str(Path(__file__).parent)))
     tests = [test for test in found if options.agents or not getattr(test, "has_agents", False)]
     tests = [test for test in tests if fits_laptop(test)]
+    tests = [test for test in tests if bool(getattr(test, "earlier_on", None)) == bool(pair.EARLIER)]
     if loader.errors or not tests:
         sys.exit("\n".join(loader.errors) or "no test matches")
     tests.sort(key=lambda test: not test.is_long)

@@ -38,6 +38,14 @@ mv ~/page.new ~/page
 """
 
 
+# It stands in for Claude Code, and runs what follows "do: " in its prompt.
+CLAUDE = """#!/bin/sh
+for prompt; do :; done
+eval "$(printf '%s\\n' "$prompt" | sed -n 's/.*do: //p')" >&2
+echo '{"type":"result","is_error":false,"session_id":"s-1","result":"Done."}'
+"""
+
+
 def needs_local_queue(test):
     """Marks a test that a client cannot run."""
     test.needs_client = False
@@ -87,6 +95,11 @@ def checkouts():
 def in_checkout(line, **options):
     [checkout] = checkouts()
     return BOX.output(f"cd {checkout} && {line}", **options)
+
+
+def follow_advice(message, number=1, before=""):
+    """Runs one of the commands that the message names."""
+    return LAPTOP.run(before + message.split("`")[2 * number - 1])
 
 
 def tasks():
@@ -227,9 +240,12 @@ class PairTest(unittest.TestCase):
     # Long tests start first, so that the others run while they wait.
     is_long = False
     sshd_settings = ""
+    # The host that has the earlier release.
+    earlier_on = None
 
     def setUp(self):
-        self.link = Pair(self.binary, has_agents=self.has_agents, sshd_settings=self.sshd_settings).link
+        options = {name: getattr(self, name) for name in ("has_agents", "sshd_settings", "earlier_on")}
+        self.link = Pair(self.binary, **options).link
 
     def init(self, *options, **more):
         return leasehold("init", "--remote", "box", "--check", "true", "--no-try", *options, **more)

@@ -58,7 +58,7 @@ class OutputTest(RemoteTest):
         # The text of `list` differs, since it names a submitter other than the reader.
         for command in "show one", "history one", "list --json", "show one --json", "history one --json":
             remote = leasehold(*command.split())
-            self.assertEqual(remote.stdout.strip(), in_checkout(f"leasehold {command}"))
+            self.assertEqual(re.sub("files: .*\n", "", remote.stdout).strip(), in_checkout(f"leasehold {command}"))
             self.assertEqual(remote.stderr, "")
         self.assertEqual(leasehold("list").stderr, BANNER + "\n")
         log = leasehold("log", "one")
@@ -122,6 +122,12 @@ class ShellTest(PairTest):
     def test_bash_that_replaces_itself(self):
         rc = "case $- in *i*) export FROM_RC='two words'; exec zsh ;; esac\n"
         self.assert_works("/bin/bash", {".bashrc": rc})
+
+    def test_bash_that_starts_tmux(self):
+        BOX.write("tmux", "#!/bin/sh\ntest -t 0\n", 0o755)
+        rc = "case $- in *i*) export FROM_RC='two words'; test \"$TMUX\" || exec ~/tmux ;; esac\n"
+        self.assert_works("/bin/bash", {".bashrc": rc})
+        self.assertEqual(output("echo ${TMUX-none}"), "none\n")
 
     def test_zsh(self):
         files = {".zshenv": "printf Welcome; echo Note >&2\n", ".zshrc": "export FROM_RC='two words'\n"}

@@ -3,8 +3,8 @@
 import json
 import zipfile
 
-from pair import BOX, LAPTOP
-from support import RemoteTest, commit, in_checkout, leasehold, output
+from pair import BOX, LAPTOP, team
+from support import RemoteTest, Terminal, commit, in_checkout, leasehold, output
 
 ACTIVE = {"VIRTUAL_ENV": "/home/alice/app/.venv"}
 
@@ -48,6 +48,41 @@ class DependencyTest(RemoteTest):
         self.assertEqual(output("python -c 'import first'", env=active), "first\n")
         self.assertEqual(in_checkout("git status --porcelain --ignored"), "")
 
+    def test_a_package_from_a_url_is_installed_and_a_local_one_is_named(self):
+        offer_index()
+        commit(".gitignore", ".venv/\n")
+        LAPTOP.write("app/.venv/pyvenv.cfg", "")
+        install("linked")
+        BOX.run("mkdir served && mv index/* served")
+        team.spawn(*BOX.command("python3 -m http.server -b 127.0.0.1 -d served 8000"), log=team.ROOT / "http.log")
+        team.until(lambda: BOX.output("ss -Hltn sport = 8000"))
+        origins = {"linked": "http://127.0.0.1:8000/linked-1-py3-none-any.whl", "own": "file:///home/alice/own"}
+        for name, url in origins.items():
+            record = f"app/.venv/lib/python3/site-packages/{name}-1.dist-info/direct_url.json"
+            LAPTOP.write(record, json.dumps({"url": url}))
+        self.assertIn("box lacks own,", leasehold("init", "--no-try", "--install").stderr)
+        self.assertEqual(output("python -c 'import linked'", env=ACTIVE), "linked\n")
+
+    def test_an_unanswered_question_blocks_no_other_command(self):
+        offer_index()
+        commit(".gitignore", ".venv/\n")
+        LAPTOP.write("app/.venv/pyvenv.cfg", "")
+        install("first")
+        Terminal("init", "--remote", "box", "--no-try").until_printed("y/N")
+        self.assertEqual(output("echo free"), "free\n")
+
+    def test_packages_stay_while_a_task_uses_them(self):
+        offer_index()
+        commit(".gitignore", ".venv/\n")
+        LAPTOP.write("app/.venv/pyvenv.cfg", "")
+        install("first")
+        leasehold("init", "--no-try", "--install")
+        leasehold("add", "--after", "1h", "true")
+        install("second")
+        self.assertIn("your changes to .venv", leasehold("add", "--worktree", "true").stderr)
+        in_checkout("! .venv/bin/python -c 'import second'")
+        self.assertEqual(output("python -c 'import second'", env=ACTIVE), "second\n")
+
     def test_a_submit_gives_the_checkout_a_new_dependency(self):
         install_all = "for p in $(cat wanted); do mkdir -p node_modules/$p; echo {} >node_modules/$p/package.json; done"
         commit(".gitignore", "node_modules/\n")
@@ -78,12 +113,6 @@ class WarningTest(RemoteTest):
             (["echo $SEED"], "does not get your SEED"),
         ]:
             self.assertIn(warning, leasehold("add", *arguments, env={"SEED": "7"}).stderr)
-
-    def test_a_submit_from_another_branch_warns_of_waiting_tasks(self):
-        leasehold("add", "--after", "1h", "true")
-        LAPTOP.run("git switch -c side")
-        commit("new")
-        self.assertIn("has left main", leasehold("add", "--worktree", "true").stderr)
 
     def test_what_travels_gets_no_warning(self):
         LAPTOP.write("app/runs.csv", "n\n1\n")

@@ -10,6 +10,7 @@ from support import (
     checkouts,
     commit,
     finish,
+    follow_advice,
     git,
     in_checkout,
     leasehold,
@@ -41,11 +42,6 @@ def advance_on_box(branch):
     new = in_checkout(f"{AS_BOB} commit-tree -p {branch} -m later {branch}^{{tree}}")
     in_checkout(f"git update-ref refs/heads/{branch} {new}")
     return new
-
-
-def follow_advice(message, number=1):
-    """Runs one of the commands that the message names."""
-    LAPTOP.run(message.split("`")[2 * number - 1])
 
 
 def tip_on_box(name):
@@ -110,6 +106,13 @@ class BaseTest(RemoteTest):
         for _ in "commit it there", "merge it here":
             follow_advice(leasehold("add", "true", code=1).stderr)
         self.assertEqual(output("cat list"), "box\n2\n3\nlaptop\n")
+
+    def test_results_that_were_copied_and_committed_are_no_obstacle(self):
+        commit(".gitignore", "*.log\n")
+        output("mkdir out && echo 1 >out/a && echo 2 >out/b.log && echo second >notes.txt")
+        leasehold("fetch", "--force")
+        LAPTOP.run("git add -f out notes.txt && git commit -m results")
+        self.assertEqual(output("cat out/*; git status --porcelain; git rev-parse HEAD").split(), ["1", "2", tip("HEAD")])
 
     def test_work_that_a_rebase_has_dropped_stays_out(self):
         for name in "one", "two":

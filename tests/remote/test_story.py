@@ -1,4 +1,4 @@
-"""The README's story for two nights, with the real agents on the Python project in $PROJECTS."""
+"""The README's story for two nights and two clones, with the real agents on the Python project in $PROJECTS."""
 
 import json
 import os
@@ -77,6 +77,7 @@ class StoryTest(PairTest):
     def test_two_nights_end_with_the_merged_branch_on_the_laptop(self):
         self.first_night()
         self.first_morning()
+        self.clone_again()
         self.second_night()
         self.second_morning()
 
@@ -132,6 +133,10 @@ class StoryTest(PairTest):
         self.assertEqual((APP / "README.md").read_text().count("The old name stays."), 1)
         leasehold("discard", "--merged")
         self.assertEqual([name for name in refs() if name.startswith("refs/heads/leasehold/")], [])
+
+    def clone_again(self):
+        LAPTOP.run("cd ~ && mv app lost && git clone -q lost app && mv lost/.venv app && rm -rf lost")
+        leasehold("init", "--remote", "box", "--adopt", "--trust", "--no-try")
 
     def second_night(self):
         LAPTOP.write("app/mine.txt", "from the day\n")

@@ -1,14 +1,7 @@
 """A to-do list on the laptop, and its stacked work on the box."""
 
 from pair import BOX, LAPTOP
-from support import MERGED, RemoteTest, git, leasehold, tip
-
-# Runs what follows "do: " in its prompt.
-CLAUDE = """#!/bin/sh
-for prompt; do :; done
-eval "$(printf '%s\\n' "$prompt" | sed -n 's/.*do: //p')" >&2
-echo '{"type":"result","is_error":false,"session_id":"s-1","result":"Done."}'
-"""
+from support import CLAUDE, MERGED, RemoteTest, git, leasehold, tip
 
 
 def plan(*scripts):

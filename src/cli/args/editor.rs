@@ -3,7 +3,6 @@
 use std::fs;
 use std::io::Write;
 use std::path::PathBuf;
-use std::process::Command;
 
 use clap::Arg;
 use clap::builder::Resettable;
@@ -18,14 +17,12 @@ use toml::{Table, Value as Toml};
 use super::agent_kinds;
 use super::settings::{AgentOptions, SettingsOptions, absolute};
 use super::shell::ShellOption;
-use super::store::variable;
 use super::submitter::check;
 use crate::cli::config::file::syntax_advice;
 use crate::cli::input;
-use crate::cli::link::forwarded::forwarded;
-use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::Failure;
 use crate::cli::private_file;
+use crate::cli::user::user;
 
 const HEADER: &str = "\
 # Save the file and exit to apply your changes.
@@ -129,7 +126,7 @@ pub(crate) fn open(task: &NewTask, first: &[(&str, &str)]) -> Result<Option<Save
     let name = format!("leasehold-{}-{:.0}.toml", std::process::id(), SystemClock.now());
     let mut saved = Saved { path: std::env::temp_dir().join(name), changed: Table::new() };
     private_file::create(&saved.path)?.write_all(before.as_bytes())?;
-    if let Err(failure) = run_editor(&saved.path) {
+    if let Err(failure) = user().edit(&saved.path) {
         let _ = fs::remove_file(&saved.path);
         return Err(failure);
     }
@@ -209,27 +206,6 @@ fn string(text: &str) -> String {
     }
     // Apart from DEL, a JSON string is a TOML string.
     serde_json::Value::from(text).to_string().replace('\u{7f}', "\\u007f")
-}
-
-pub(crate) fn run_editor(path: &std::path::Path) -> Result<(), Failure> {
-    if let Some(this) = forwarded() {
-        let edited: String = this.ask(Ask::Edit(fs::read_to_string(path)?))?;
-        return Ok(fs::write(path, edited)?);
-    }
-    let editor = variable("VISUAL").or_else(|| variable("EDITOR")).unwrap_or_else(|| "vi".into());
-    // As in git, the variable is shell syntax, such as `code --wait`.
-    let mut line = editor.clone();
-    line.push(" \"$@\"");
-    // An editor must not write into `$(leasehold retry --edit …)`.
-    let mut command = Command::new("sh");
-    command.arg("-c").args([&line, &editor]).arg(path).stdout(std::io::stderr());
-    match command.status()?.success() {
-        true => Ok(()),
-        false => Err(Failure::Refused(format!(
-            "the editor {} failed, so nothing was changed: set EDITOR",
-            editor.display()
-        ))),
-    }
 }
 
 fn changed_fields(before: &str, path: &std::path::Path) -> Result<Table, Failure> {

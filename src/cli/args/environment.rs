@@ -9,8 +9,8 @@ use leasehold::store::StoreUrl;
 
 use super::store::{StateOption, variable};
 use crate::cli::config;
-use crate::cli::link::forwarded::{Forwarded, forwarded};
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::user::user;
 
 const VARIABLE: &str = "LEASEHOLD_SAVE_ENV";
 
@@ -18,7 +18,7 @@ const VARIABLE: &str = "LEASEHOLD_SAVE_ENV";
 pub(crate) fn caller() -> Variables {
     let mut variables: Variables =
         std::env::vars_os().map(|(name, value)| (name, lasting(value))).collect();
-    for (name, value) in forwarded().into_iter().flat_map(Forwarded::restorations) {
+    for (name, value) in user().restorations() {
         match value {
             Some(value) => variables.insert(name, value),
             None => variables.remove(&name),

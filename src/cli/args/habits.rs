@@ -4,10 +4,9 @@ use std::os::unix::fs::PermissionsExt;
 
 use leasehold::domain::habits::{pasted_character, pasted_in_word};
 use leasehold::domain::notation::excerpt;
-use rustix::fs::{FileType, fstat};
 
-use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure;
+use crate::cli::user::user;
 
 /// Our options that other programs rarely have, or whose loss the user would not notice.
 const OPTIONS: &str = "--each --max-parallel --halt-after --after-task --after-end --gpus --cpus --mem --stagger --priority --timeout --idle-timeout \
@@ -84,15 +83,9 @@ pub(crate) fn warn_about(words: &[String], has_each: bool) {
 
 /// A followed command looks like a filter, but it gets no input.
 pub(crate) fn warn_of_input() {
-    if forwarded().map_or_else(has_input, |this| this.laptop.has_input) {
+    if user().has_input() {
         failure::warn("the task does not read this standard input: pass it with --stdin -");
     }
-}
-
-/// Whether standard input is a file or a pipe.
-pub(crate) fn has_input() -> bool {
-    let kind = fstat(rustix::stdio::stdin()).map(|input| FileType::from_raw_mode(input.st_mode));
-    matches!(kind, Ok(FileType::RegularFile | FileType::Fifo))
 }
 
 pub(crate) const PROMPT: &str = "the command begins with the prompt of a shell: remove the $";

@@ -8,12 +8,12 @@ use leasehold::store::{Mode, StoreUrl};
 use leasehold::{Config, Error, Queue, host_name};
 
 use crate::cli::config::variable;
-use crate::cli::link::forwarded::forwarded;
+use crate::cli::user::user;
 
 /// `USER@HOST`, unless the setting `submitter` replaces it. On a box it is that of the laptop.
 pub(crate) fn identity() -> String {
-    if let Some(this) = forwarded() {
-        return this.laptop.submitter.clone();
+    if let Some(submitter) = user().submitter() {
+        return submitter.into();
     }
     let text = |name| Some(variable(name)?.to_string_lossy().into_owned());
     text("LEASEHOLD_SUBMITTER").unwrap_or_else(|| {

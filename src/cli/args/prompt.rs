@@ -7,6 +7,7 @@ use leasehold::domain::notation::excerpt;
 
 use crate::cli::input;
 use crate::cli::output::failure::Failure;
+use crate::cli::user::user;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct PromptArgument {
@@ -68,7 +69,7 @@ impl PromptArgument {
             },
         };
         let text = input::read_text_as(&what, file).map_err(|failure| match file {
-            Some(file) if input::find(&file.to_string_lossy()).is_ok_and(|it| it.is_none()) => {
+            Some(file) if user().find(&file.to_string_lossy()).is_ok_and(|it| it.is_none()) => {
                 Failure::Refused(format!(
                     "{}; for a prompt that begins with @, write @@",
                     failure.words()

@@ -25,11 +25,9 @@ use super::store::StoreOption;
 use super::submitter::{directory_text, this_directory};
 use super::task_args::read_input;
 use super::worktree::WorktreeOptions;
-use crate::cli::input;
 use crate::cli::input::source::is_stdin;
-use crate::cli::link::forwarded::{forwarded, on_box};
-use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::user::user;
 
 const LIMITS: &str = "Limits of each process";
 
@@ -188,7 +186,7 @@ impl SettingsOptions {
         if let Some(file) = self
             .stdin
             .as_ref()
-            .filter(|file| file.contains('{') && !matches!(input::find(file), Ok(Some(_))))
+            .filter(|file| file.contains('{') && !matches!(user().find(file), Ok(Some(_))))
         {
             return Err(Failure::Refused(format!(
                 "--stdin has no placeholders, since all tasks share one input: write a command line such as 'CMD < {}'",
@@ -260,7 +258,7 @@ pub(crate) fn absolute(option: &str, given: &str) -> Result<String, Failure> {
     let refused =
         |why: &dyn Display| Failure::Refused(format!("{option} {:?}: {why}", excerpt(given)));
     let path = std::path::absolute(given).map_err(|error| refused(&error))?;
-    let path = on_box(&path);
+    let path = user().path_here(&path);
     if Path::new(given).is_relative() && !path.is_dir() {
         let path = excerpt(&path.to_string_lossy());
         return Err(refused(&format_args!("no directory {path}: create it or name another")));
@@ -272,7 +270,7 @@ pub(crate) fn absolute(option: &str, given: &str) -> Result<String, Failure> {
 fn output_path(given: &str) -> Result<String, Failure> {
     match given.strip_prefix("~/").zip(std::env::home_dir()) {
         Some((rest, home)) => directory_text(&home.join(rest)),
-        None => Ok(on_box(given.as_ref()).to_string_lossy().into_owned()),
+        None => Ok(user().path_here(given.as_ref()).to_string_lossy().into_owned()),
     }
 }
 
@@ -355,7 +353,7 @@ pub(crate) fn variables(given: &[String]) -> Result<BTreeMap<String, String>, Fa
     for (index, pair) in given.iter().enumerate() {
         let (name, value) = match pair.split_once('=') {
             Some((name, value)) => (name, value.to_owned()),
-            None => match value_of(pair)? {
+            None => match user().variable(pair)? {
                 Some(value) => (pair.as_str(), value),
                 // The word is not shown: it may be a secret whose name was forgotten.
                 None => {
@@ -371,14 +369,6 @@ pub(crate) fn variables(given: &[String]) -> Result<BTreeMap<String, String>, Fa
         }
     }
     Ok(variables)
-}
-
-/// A variable of the user's shell, which with `--remote` is the laptop's.
-fn value_of(name: &str) -> Result<Option<String>, Failure> {
-    match forwarded() {
-        Some(this) => Ok(this.ask(Ask::Variable(name.into()))?),
-        None => Ok(std::env::var(name).ok()),
-    }
 }
 
 #[derive(Debug, clap::Args)]

@@ -20,8 +20,8 @@ use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask};
 
 use super::store::StoreOption;
-use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::user::user;
 
 /// The variables of the shell that a command needs to run as it would there.
 const SHELL: [&str; 10] = [
@@ -207,6 +207,9 @@ pub(crate) fn check(program: &str, settings: &TaskSettings) -> Result<(), Failur
         return Ok(());
     }
     let cwd = Path::new(settings.cwd.as_deref().unwrap_or("/"));
+    if program.contains('/') && user().has_newer_file(&cwd.join(program)) {
+        return Ok(());
+    }
     let path = settings.env.get("PATH").or_else(|| settings.shell.get("PATH"));
     let checked = check_program(OsStr::new(program), path.map(OsStr::new), cwd);
     checked.map_err(|fault| match &fault {
@@ -214,10 +217,9 @@ pub(crate) fn check(program: &str, settings: &TaskSettings) -> Result<(), Failur
             "{} is a directory: name a program, and the directory with --cwd",
             path.display()
         )),
-        fault => match forwarded() {
-            Some(this) => Failure::Refused(format!(
-                "on {}, which lacks your uncommitted files and your shell's PATH, {fault}",
-                this.laptop.host
+        fault => match user().box_host() {
+            Some(host) => Failure::Refused(format!(
+                "on {host}, which lacks your uncommitted files and your shell's PATH, {fault}"
             )),
             None => Failure::Refused(fault.to_string()),
         },

@@ -1,8 +1,5 @@
 //! `leasehold backup`.
 
-use std::fs::{self, DirBuilder, File};
-use std::io;
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use leasehold::domain::describe::quoted;
@@ -12,13 +9,10 @@ use leasehold::store::backup::back_up;
 use serde_json::json;
 
 use crate::cli::args::store::StoreOption;
-use crate::cli::link::Talk;
-use crate::cli::link::forwarded::{Forwarded, forwarded};
-use crate::cli::link::messages::{Ask, random_id};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
-use crate::cli::private_file;
+use crate::cli::user::user;
 use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
@@ -57,62 +51,22 @@ impl Backup {
             }
         };
         let tracker = Tracker::of_work("backing up");
-        let backup = match forwarded() {
-            Some(this) => {
-                let copy = Passing::beside(&path)?;
-                let mut backup = back_up(&path, &copy.0, false)?;
-                copy.send(this, file, self.force).map_err(|error| {
-                    Failure::Refused(format!("cannot write {}: {error}", file.display()))
-                })?;
-                backup.file = file.into();
-                backup
-            }
-            None => back_up(&path, file, self.force)?,
-        };
+        let mut written = None;
+        user().create(file, self.force, &path, &mut |to, may_replace| {
+            written = Some(back_up(&path, to, may_replace)?);
+            Ok(())
+        })?;
+        let backup = written.ok_or(Failure::Refused("no backup was written".into()))?;
         drop(tracker);
         if self.json {
-            let file = backup.file.to_string_lossy();
+            // On a box, the backup knows only its temporary name.
+            let file = if user().box_host().is_some() { file } else { &backup.file };
+            let file = file.to_string_lossy();
             let all = json!({ "file": file, "tasks": backup.tasks, "bytes": backup.bytes });
             return out::print(&text::json_object(&all)?);
         }
         let line = format!("backed up {} to {}", plural(backup.tasks, "task"), file.display());
         out::print(&(harmless(&line) + "\n"))
-    }
-}
-
-/// A backup on its way between a box and a laptop. The file is removed when this is dropped.
-pub(super) struct Passing(pub PathBuf);
-
-impl Passing {
-    fn beside(store: &Path) -> io::Result<Passing> {
-        Ok(Passing(store.with_added_extension(format!("{:.8}", random_id()?))))
-    }
-
-    fn send(&self, this: &Forwarded, file: &Path, may_replace: bool) -> io::Result<()> {
-        let mut laptop =
-            this.begin(Ask::Write { path: file.to_string_lossy().into(), may_replace })?;
-        laptop.result::<()>()?;
-        laptop.send_file(File::open(&self.0))?;
-        laptop.result()
-    }
-
-    /// Fetches a file of the laptop, if this is a box.
-    pub(super) fn fetch(file: &Path, store: &Path) -> Result<Option<Passing>, Failure> {
-        let fetch = |this: &Forwarded| {
-            let copy = Passing::beside(store)?;
-            DirBuilder::new().recursive(true).mode(0o700).create(store.with_file_name(""))?;
-            let mut own = private_file::create(&copy.0)?;
-            io::copy(&mut this.read(Some(file), false)?, &mut own).map(|_| copy)
-        };
-        let unreadable =
-            |error| Failure::Refused(format!("cannot read {}: {error}", file.display()));
-        forwarded().map(fetch).transpose().map_err(unreadable)
-    }
-}
-
-impl Drop for Passing {
-    fn drop(&mut self) {
-        let _ = fs::remove_file(&self.0);
     }
 }
 

@@ -16,7 +16,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::tasks;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::pager::Pager;
+use crate::cli::output::paging::Paging;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::{cut, harmless};
 use crate::view::patch::{self, Kind, harmless_code};
@@ -105,7 +105,7 @@ struct Printed<'a> {
 impl Diff {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = abridged(&store.read()?);
-        let pager = (!self.no_pager && !self.json).then(Pager::of_diffs).flatten();
+        let pager = (!self.no_pager && !self.json).then(Paging::if_wanted).flatten();
         let limit = match self.stat || self.name_only || self.mark_reviewed {
             true => Some(0),
             false if pager.is_some() => Some(MAX_PAGED_BYTES),
@@ -169,7 +169,7 @@ impl Diff {
         !self.stat && !self.name_only && !out::is_terminal()
     }
 
-    fn print(&self, printed: &Printed<'_>, pager: Option<&Pager>) -> Result<(), Failure> {
+    fn print(&self, printed: &Printed<'_>, pager: Option<&Paging>) -> Result<(), Failure> {
         let Printed { diff, heading, original, .. } = printed;
         if !self.stat && !self.name_only {
             return show(printed, pager);
@@ -225,7 +225,7 @@ async fn mark(store: &StoreOption, name: &str, tree: &Worktree) -> Result<(), Fa
     ))
 }
 
-fn show(printed: &Printed<'_>, pager: Option<&Pager>) -> Result<(), Failure> {
+fn show(printed: &Printed<'_>, pager: Option<&Paging>) -> Result<(), Failure> {
     let Printed { diff, heading, arguments, original } = printed;
     let mut shown: Vec<String> = patch::lines(&diff.patch).map(coloured).collect();
     let total = shown.len();

@@ -25,7 +25,9 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::once::Said;
 use crate::cli::output::out;
 use crate::cli::remote::clones::Repository;
+use crate::cli::remote::laptop::adoption::Wish;
 use crate::cli::remote::{Target, laptop};
+use crate::cli::user::user;
 use crate::view::harmless::harmless;
 use plan::Plan;
 use trial::Trials;
@@ -35,7 +37,8 @@ Examples:
   leasehold init
   leasehold init --setup 'make generate' --check 'make test'
   leasehold init --trust        approve a file that you have read
-  leasehold init --remote box   run this project's tasks on box, over ssh";
+  leasehold init --remote box   run this project's tasks on box, over ssh
+  leasehold init --remote box --adopt   continue the work of an earlier clone";
 
 /// Set up this project for coding agents
 ///
@@ -70,6 +73,11 @@ pub(crate) struct Init {
     /// With --remote, take the host's program from the release in this directory or at this URL
     #[arg(long, value_name = "DIR|URL", value_parser = NonEmptyStringValueParser::new())]
     release: Option<String>,
+    /// With --remote, share the tasks and results of this project's other clone on the host
+    ///
+    /// Use it after cloning the project again, or on a second laptop. If the host has several clones, give the NAME of one.
+    #[arg(long, value_name = "NAME", num_args = 0..=1, default_missing_value = "")]
+    adopt: Option<String>,
     #[command(flatten)]
     state: StateOption,
 }
@@ -81,30 +89,46 @@ impl Init {
         target: &Target,
         store: &StoreOption,
     ) -> Result<bool, Failure> {
-        let is_new_host = store.remote.is_some() || self.install || self.release.is_some();
+        let is_new_host = store.remote.is_some() || self.flag_for_box().is_some();
         let repository = target.repository.as_ref().ok_or_else(no_repository)?;
         if is_new_host {
-            laptop::adopt(&target.host, repository, self.install, self.release.as_deref())?;
+            let wish = match self.adopt.as_deref() {
+                // Scripts pass --trust so that nothing is asked.
+                None if self.trust => Wish::Mention,
+                None => Wish::Ask,
+                Some("") => Wish::Adopt,
+                Some(name) => Wish::AdoptNamed(name),
+            };
+            laptop::set_up(&target.host, repository, self.install, self.release.as_deref(), wish)?;
         }
         let Some(existing) = ProjectFile::find(".".as_ref())? else { return Ok(true) };
         self.approve(&existing, &StateOption::default().directory()?).map(|()| is_new_host)
     }
 
+    /// One of the given flags that need a box.
+    fn flag_for_box(&self) -> Option<&'static str> {
+        let flags = [
+            ("--install", self.install),
+            ("--release", self.release.is_some()),
+            ("--adopt", self.adopt.is_some()),
+        ];
+        flags.into_iter().find(|(_, is_given)| *is_given).map(|(flag, _)| flag)
+    }
+
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let (root, subdirectory) = checkout_of(".".as_ref()).ok_or_else(no_repository)?;
         let state_dir = self.state.directory()?;
-        if let Some(this) = forwarded() {
+        let laptop = forwarded();
+        if let Some(this) = laptop {
             on_box::prepare(this, store, &self.state)?;
-        } else if self.install {
-            return Err(Failure::WrongWord("--install needs --remote HOST".into()));
-        } else if self.release.is_some() {
-            return Err(Failure::WrongWord("--release needs --remote HOST".into()));
+        } else if let Some(flag) = self.flag_for_box() {
+            return Err(Failure::WrongWord(format!("{flag} needs --remote HOST")));
         } else if store.local {
             forget_host()?;
         }
         match ProjectFile::find(".".as_ref())? {
-            Some(_) if forwarded().is_some() && self.no_try => return Ok(()),
-            Some(existing) if forwarded().is_some() => {
+            Some(_) if laptop.is_some() && self.no_try => return Ok(()),
+            Some(existing) if laptop.is_some() => {
                 return try_existing(&existing, &state_dir).await;
             }
             Some(existing) => return self.approve(&existing, &state_dir),
@@ -118,7 +142,7 @@ impl Init {
                 let outers = subdirectory.ancestors().map(|outer| root.join(outer));
                 plan::detect(outers.collect(), &state_dir)?.ok_or_else(|| {
                     let advice = "cannot detect a test command: give one, as in `leasehold init --check 'make test'`";
-                    match forwarded() {
+                    match laptop {
                         // A box is also for jobs that have no tests.
                         Some(this) => Failure::NothingToDo(format!("{} is ready; for agents, {advice}", this.laptop.host)),
                         None => Failure::Refused(advice.into()),
@@ -144,7 +168,7 @@ impl Init {
             }
         };
         let (path, text) = (directory.join(NAME), self.text(&plan, level)?);
-        match forwarded() {
+        match laptop {
             Some(this) => {
                 let directory = directory.strip_prefix(&root)?.to_string_lossy().into();
                 this.ask(Ask::WriteProject { directory, text })?
@@ -212,7 +236,7 @@ impl Init {
                     "not approved, since there is no terminal to ask on: if its commands may run outside the sandbox, run `leasehold init --trust`".into(),
                 ));
             }
-            if !failure::confirm(
+            if !user().confirm(
                 "Its commands will run outside the sandbox, with your privileges. Approve?",
             )? {
                 return Err(Failure::Refused("not approved".into()));

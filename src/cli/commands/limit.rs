@@ -108,6 +108,10 @@ fn slots(text: &str) -> Result<Slots, &'static str> {
 }
 
 impl Limit {
+    pub(crate) fn only_reads(&self) -> bool {
+        matches!(self.verb, Verb::List { .. })
+    }
+
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         if let Verb::List { json } = &self.verb {
             return list(&store.read()?, *json).await;

@@ -11,6 +11,7 @@ pub(crate) mod diff;
 pub(crate) mod doctor;
 pub(crate) mod edit;
 pub(crate) mod events;
+pub(crate) mod fetch;
 mod follow;
 pub(crate) mod history;
 pub(crate) mod init;

@@ -1,7 +1,6 @@
 //! `leasehold open`.
 
 use std::io::{self, IsTerminal};
-use std::net::{Ipv4Addr, TcpListener};
 use std::time::Duration;
 
 use leasehold::client::Found;
@@ -15,12 +14,11 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::Admission;
 use crate::cli::args::tasks;
 use crate::cli::args::web::ClientOptions;
-use crate::cli::link::forwarded::forwarded;
-use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::signals::Signals;
-use crate::cli::{browser, config, web};
+use crate::cli::user::{Port, user};
+use crate::cli::{config, web};
 use crate::server::{Access, Server, Settings, Socket, Web};
 
 const POLL: Duration = Duration::from_millis(200);
@@ -67,7 +65,7 @@ impl Open {
             },
         };
         let wanted = self.port.unwrap_or(0);
-        let (listener, port, tunnel) = listen(wanted).map_err(|error| {
+        let Port { listener, number: port, tunnel } = user().listen(wanted).map_err(|error| {
             Failure::Refused(format!(
                 "cannot listen on port {wanted}: {error}; give another --port"
             ))
@@ -136,7 +134,7 @@ impl Open {
             print_link()?;
         } else if self.no_browser {
             print_link()?;
-        } else if let Err(why) = launch(server, &root).await {
+        } else if let Err(why) = user().browse(server, &root).await {
             failure::say(&why);
             print_link()?;
         }
@@ -147,29 +145,6 @@ impl Open {
             }
         }
     }
-}
-
-/// Also returns the port for the browser, and the command for a tunnel if the user is on another computer.
-fn listen(wanted: u16) -> io::Result<(TcpListener, u16, Option<String>)> {
-    let own = if forwarded().is_some() { 0 } else { wanted };
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, own))?;
-    let port = listener.local_addr()?.port();
-    let (port, tunnel) = match forwarded() {
-        Some(this) => this.ask(Ask::Listen { wanted, port })?,
-        None => (port, browser::tunnel(port)),
-    };
-    Ok((listener, port, tunnel))
-}
-
-async fn launch(server: &Server, root: &str) -> Result<(), String> {
-    if let Some(this) = forwarded() {
-        let link = server.link().map_err(|error| error.to_string())?;
-        let asked = tokio::task::spawn_blocking(move || this.ask(Ask::Browse(link))).await;
-        return asked.map_err(io::Error::other).flatten().map_err(|error| error.to_string());
-    }
-    let credentials = server.browser().ok_or("there is no display for a browser")?;
-    let ticket = credentials.new_ticket().map_err(|error| error.to_string())?;
-    browser::launch(&format!("{root}/open/{ticket}"), || credentials.has_ticket()).await
 }
 
 /// A background job that read its terminal would be stopped.

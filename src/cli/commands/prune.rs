@@ -1,5 +1,7 @@
 //! `leasehold prune` and `leasehold remove`.
 
+mod checkouts;
+
 use std::io::{IsTerminal, stderr, stdin};
 use std::path::PathBuf;
 
@@ -20,10 +22,10 @@ use crate::cli::args::selection;
 use crate::cli::args::selection::{SubmitterOption, WhereOption};
 use crate::cli::args::store::StoreOption;
 use crate::cli::full_disk::FullDisk;
-use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::tracker::Tracker;
+use crate::cli::user::user;
 use crate::view::harmless::Terminal;
 
 const EXAMPLES: &str = "\
@@ -32,6 +34,7 @@ Examples:
   leasehold prune --older-than 30d --dry-run
   leasehold prune sweep --keep-failed
   leasehold prune login --worktrees
+  leasehold prune --checkouts --dry-run
   leasehold prune --older-than 30d --history archive --archive history.jsonl
   leasehold prune --older-than 24h --status completed --history drop
   leasehold prune --older-than 720h --events";
@@ -76,7 +79,7 @@ pub(crate) struct Prune {
     /// The history is safe on disk before the tasks are removed. Use one file for each store.
     #[arg(long, value_name = "FILE", required_if_eq("history", "archive"))]
     archive: Option<PathBuf>,
-    /// Also remove events of that age, except the newest one
+    /// Also remove events of that age, except the newest
     #[arg(long, requires = "older_than", conflicts_with_all = ["mine", "submitter"])]
     events: bool,
     /// Also delete their kept worktrees
@@ -84,10 +87,19 @@ pub(crate) struct Prune {
     /// Ignored files and work in submodules are lost. Branches always stay. Without this flag, a task stays as long as its worktree does.
     #[arg(long)]
     worktrees: bool,
-    /// Also forget these rows of a batch, so that --append queues them again
+    /// Forget these rows, so --append queues them again
     #[arg(long, requires = "tasks", conflicts_with = "older_than")]
     forget: bool,
-    /// Only count the tasks
+    /// Remove a box's unused checkouts instead of tasks
+    ///
+    /// It lists all checkouts, and removes those that nothing has used for 14 days, or for --older-than, with their virtual
+    /// environments. One with results that you have not taken, with files or commits of its own, or with a schedule stays, unless
+    /// you give its name in place of TASK. One with unfinished tasks always stays.
+    #[arg(long, conflicts_with_all = [
+        "statuses", "mine", "submitter", "keep_failed", "history", "archive", "events", "worktrees", "forget",
+    ])]
+    checkouts: bool,
+    /// Only show what would be removed
     #[arg(long)]
     dry_run: bool,
 }
@@ -105,7 +117,7 @@ pub(crate) struct Remove {
     /// A task or batch: an id, an id prefix, a name, or a pattern such as 'plot-*'
     #[arg(value_name = "TASK", required = true)]
     tasks: Vec<String>,
-    /// Also forget these rows of a batch, so that --append queues them again
+    /// Forget these rows, so --append queues them again
     #[arg(long)]
     forget: bool,
     #[command(flatten)]
@@ -191,6 +203,10 @@ impl Prune {
         let statuses = pruning.chosen()?;
         self.confirm_unit()?;
         let full_disk = if self.dry_run { None } else { FullDisk::detect() };
+        if self.checkouts {
+            let min_idle = self.older_than.map(|age| age.seconds);
+            return checkouts::prune(store, &self.tasks, min_idle, self.dry_run).await;
+        }
         let mut queue = abridged(&store.read()?);
         let tasks = selection::of(&self.tasks, &statuses)
             .older_than(self.older_than.map(|age| age.seconds));
@@ -229,8 +245,8 @@ impl Prune {
             let events = if self.events { ", and events of that age" } else { "" };
             return out::print(&format!("{} would be removed{events}\n", plural(count, "task")));
         }
-        if let Some((this, file)) = forwarded().zip(self.archive.as_ref()) {
-            let (file, host) = (std::path::absolute(file)?, &this.laptop.host);
+        if let Some((host, file)) = user().box_host().zip(self.archive.as_ref()) {
+            let file = std::path::absolute(file)?;
             failure::say(&format!("the archive is {} on {host}", file.display()));
         }
         let mut archive = self.archive.as_deref().map(Archive::open).transpose()?;
@@ -275,6 +291,9 @@ impl Prune {
         if self.tasks.is_empty() && !self.worktrees {
             list_kept(&queue.kept_worktrees().await?);
         }
+        if self.tasks.is_empty() {
+            checkouts::mention_unused();
+        }
         Ok(())
     }
 
@@ -316,7 +335,8 @@ impl Prune {
         if self.dry_run || !(stdin().is_terminal() && stderr().is_terminal()) {
             return Ok(());
         }
-        match failure::confirm(&format!("Remove tasks that ended more than {length} ago?"))? {
+        let what = if self.checkouts { "checkouts that were used" } else { "tasks that ended" };
+        match user().confirm(&format!("Remove {what} more than {length} ago?"))? {
             true => Ok(()),
             false => Err(Failure::Refused("nothing was removed".into())),
         }

@@ -7,10 +7,10 @@ use leasehold::domain::notation;
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::selection::SubmitterOption;
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::link::forwarded::on_laptop;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::text;
+use crate::cli::user::user;
 use crate::view::times::now;
 
 const EXAMPLES: &str = "\
@@ -80,7 +80,8 @@ impl Report {
         };
         // The user merges on the laptop.
         for merged in &mut report.merged_branches {
-            merged.repository = on_laptop(merged.repository.as_ref()).to_string_lossy().into();
+            merged.repository =
+                user().path_for_user(merged.repository.as_ref()).to_string_lossy().into();
         }
         out::print(&if self.json {
             text::json_object(&report)?

@@ -13,7 +13,7 @@ use leasehold::process::slot::Slot;
 use leasehold::store::{StoreUrl, backup};
 use serde_json::json;
 
-use super::backup::{Passing, file_in};
+use super::backup::file_in;
 use super::relocate;
 use crate::cli::args::operator::operator;
 use crate::cli::args::store::{StateOption, StoreOption};
@@ -21,6 +21,7 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
+use crate::cli::user::user;
 use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
@@ -64,7 +65,9 @@ impl Restore {
         let reason = Some(format!("restored from {}", file.display()));
         let pause = Pause { scope: Scope::Queue, since: now, by: operator(), reason };
         let tracker = Tracker::of_work("checking the backup");
-        let fetched = Passing::fetch(file, path)?;
+        let fetched = user().copy_here(file, path).map_err(|error| {
+            Failure::Refused(format!("cannot read {}: {error}", file.display()))
+        })?;
         let restore =
             backup::Restore::prepare(path, fetched.as_ref().map_or(file, |it| &it.0), pause)?;
         drop(tracker);

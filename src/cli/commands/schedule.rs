@@ -238,6 +238,15 @@ fn overlap(word: &str) -> Result<Overlap, &'static str> {
 }
 
 impl Schedule {
+    pub(crate) fn only_reads(&self) -> bool {
+        matches!(self.verb, Verb::List { .. } | Verb::Next { .. })
+    }
+
+    /// Whether it defines or queues a task, which needs the user's code.
+    pub(crate) fn needs_code(&self) -> bool {
+        matches!(self.verb, Verb::Add(_) | Verb::Edit(_) | Verb::Run { .. })
+    }
+
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         let queue = || store.write_existing(Config::default());
         let answer = match &self.verb {

@@ -1,6 +1,7 @@
 //! `leasehold show`.
 
 mod batch;
+mod files;
 mod settings;
 
 use leasehold::client::{
@@ -147,6 +148,8 @@ impl Show {
             if shows_state(task, &work) { (waits_for, None) } else { (None, waits_for) };
         let is_of_batch = detail.settings.as_ref().is_some_and(|it| it.batch.is_some());
         let ran = if is_of_batch { ran_code(&queue, &task.id).await? } else { None };
+        let fetch = files::can_be_fetched(&detail)
+            .then(|| format!("`leasehold fetch {}` {}", quoted(&name), files::PURPOSE));
         let paragraphs = [
             head(&detail, &work, reason_of_work, &advice),
             lines(
@@ -155,7 +158,7 @@ impl Show {
             block("answer", reported.answer.as_deref()),
             result(&detail, &reported),
             worktree(&detail, merge_status.as_ref()),
-            facts(&detail, &work, waits_for, steps),
+            facts(&detail, &work, waits_for, steps, fetch),
             lines(ran.iter().flat_map(code::facts_of)),
             outlines(&detail),
             block("error", task.error_detail.as_deref()),
@@ -268,6 +271,7 @@ fn facts(
     work: &WorkSummary,
     waits_for: Option<String>,
     steps: Option<String>,
+    fetch: Option<String>,
 ) -> String {
     let (task, summary) = (&detail.task, &detail.summary);
     let is_running = detail.status == Some(Status::Running);
@@ -298,6 +302,7 @@ fn facts(
         ("results", (!has_nested_results(detail)).then(|| results_in_words(&detail.results))),
         ("results note", detail.batch.as_ref().and_then(origin_of_results)),
         ("directory", directory_of(detail)),
+        ("files", fetch),
         ("id", Some(task.id.clone())),
         ("kind", Some(task.action_kind.clone()).filter(|kind| kind != COMMAND)),
         ("steps", steps),

@@ -8,14 +8,15 @@ use clap::{Arg, Command};
 use leasehold::client::{Appended, ItemChange, ListedItem, NewBatch, TaskRef, TodoList, WorkState};
 use leasehold::domain::spec::Seconds;
 use leasehold::domain::words::plural;
-use leasehold::internal::{git_command, preview_new_list};
+use leasehold::internal::mirror::users_branch;
+use leasehold::internal::{Git, preview_new_list};
 use leasehold::preview::checkout_of;
 use leasehold::types::TaskSettings;
 use leasehold::{Config, NewTask, Queue, Spec};
 use unicode_width::UnicodeWidthStr;
 
 use super::add::QueueOptions;
-use super::add::append::{added_tasks, unfinished_tasks};
+use super::add::append::{added_tasks, unfinished_tasks, warn_of_new_series};
 use super::agent::{self, Options, Request, kind_named, with_agent_defaults};
 use super::background::start_if_none;
 use crate::cli::args::agent_kinds;
@@ -29,16 +30,14 @@ use crate::cli::args::worktree::stacked;
 use crate::cli::config::Kind;
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::input::todo::ListFile;
-use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::base::Base;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::once::{Fact, Said};
 use crate::cli::output::out;
-use crate::cli::output::queued::{
-    say_why_batch_waits, warn_if_unchecked, warn_of_new, warn_of_repeats,
-};
+use crate::cli::output::queued::{say_why_batch_waits, warn_if_unchecked, warn_of_new};
 use crate::cli::output::text::{Colour, paint};
 use crate::cli::unattended;
+use crate::cli::user::user;
 use crate::view::harmless::harmless;
 
 const EXAMPLES: &str = "\
@@ -154,7 +153,7 @@ impl Todo {
             summary.extend(base.map(|base| starting_from(&base, added.len())));
         }
         if appended.added.start == 1 && appended.known.is_empty() {
-            warn_of_repeats(&queue, &batch, &appended.id).await;
+            warn_of_new_series(&queue, &batch, &appended).await;
         }
         let first_added = added.first().cloned();
         if !appended.list.items.is_empty() {
@@ -261,11 +260,9 @@ impl Todo {
 
 /// Tells this list from the same file in another clone or on another branch.
 fn source(root: &Path, file: &ListFile) -> Result<String, Failure> {
-    let mut git = git_command(root, None).map_err(|error| Failure::Refused(error.to_string()))?;
-    let branch = git.args(["branch", "--show-current"]).output()?.stdout;
+    let branch = users_branch(&Git::at(root), root)?.unwrap_or_default();
     let host = leasehold::host_name();
-    let branch = String::from_utf8_lossy(&branch);
-    Ok(format!("{host}:{}:{}:{}", root.display(), branch.trim(), file.identity()?))
+    Ok(format!("{host}:{}:{branch}:{}", root.display(), file.identity()?))
 }
 
 fn print_changes(appended: &Appended, said: &Said) -> Result<(), Failure> {
@@ -315,7 +312,7 @@ async fn still_stuck(queue: &Queue, appended: &Appended) -> Result<Option<String
 /// Such as `They start from main.`
 fn starting_from(base: &Base, count: usize) -> String {
     let subject = if count == 1 { "It starts" } else { "They start" };
-    let place = forwarded().map(|this| format!(" on {}", this.laptop.host)).unwrap_or_default();
+    let place = user().box_host().map(|host| format!(" on {host}")).unwrap_or_default();
     format!("{subject}{place} from {}.", base.in_words())
 }
 

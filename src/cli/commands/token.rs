@@ -75,6 +75,10 @@ fn scopes() -> impl TypedValueParser<Value = Scope> {
 }
 
 impl Token {
+    pub(crate) fn only_reads(&self) -> bool {
+        matches!(self.verb, Verb::List { .. })
+    }
+
     pub(crate) fn run(&self) -> Result<(), Failure> {
         let file = TokenFile::of(&self.state.directory()?);
         let path = file.path().display();

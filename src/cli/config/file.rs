@@ -26,6 +26,10 @@ impl File {
 
     pub(super) fn read(path: PathBuf) -> Result<File, Failure> {
         let text = input::read_text(&path)?;
+        File::of_text(path, text)
+    }
+
+    pub(super) fn of_text(path: PathBuf, text: String) -> Result<File, Failure> {
         // Parsing TOML can take a hundred times the size of the text.
         if text.len() > 1 << 20 {
             let path = path.display();

@@ -23,10 +23,10 @@ use super::file::{File, words_of};
 use crate::cli::args::isolation::expose;
 use crate::cli::args::shell::ShellOption;
 use crate::cli::args::store::StateOption;
-use crate::cli::link::forwarded::{forwarded, on_laptop};
 use crate::cli::link::messages::digest;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::once::{Fact, Said};
+use crate::cli::user::{ProjectVersion, user};
 use crate::view::merges::has_check;
 
 pub(crate) const NAME: &str = ".leasehold.toml";
@@ -77,15 +77,23 @@ impl ProjectFile {
         let (root, subdirectory) = checkout_of(directory)?;
         let mut files =
             subdirectory.ancestors().map(|outer| root.join(outer).join(NAME)).enumerate();
-        files.find(|(_, file)| file.symlink_metadata().is_ok())
+        files.find(|(_, file)| match user().project_file(file) {
+            ProjectVersion::OnDisk => file.symlink_metadata().is_ok(),
+            ProjectVersion::Absent => false,
+            ProjectVersion::Text(_) => true,
+        })
     }
 
     pub(crate) fn find(directory: &Path) -> Result<Option<ProjectFile>, Failure> {
         let Some((depth, path)) = ProjectFile::locate(directory) else { return Ok(None) };
-        if !path.is_file() {
-            return Err(Failure::Refused(format!("{} is not a file: remove it", path.display())));
-        }
-        let file = File::read(path)?;
+        let file = match user().project_file(&path) {
+            ProjectVersion::Text(text) => File::of_text(path, text)?,
+            _ if path.is_file() => File::read(path)?,
+            _ => {
+                let path = path.display();
+                return Err(Failure::Refused(format!("{path} is not a file: remove it")));
+            }
+        };
         match file.settings.keys().find(|key| !KEYS.contains(&key.as_str())) {
             Some(key) => Err(file.error(
                 &[key],
@@ -215,7 +223,7 @@ impl ProjectFile {
         if !self.is_approved(state_dir) {
             return Err(Failure::Refused(format!(
                 "{} is new or has changed, and its commands would run outside the sandbox: review and approve it with `leasehold init`",
-                on_laptop(self.path()).display()
+                user().path_for_user(self.path()).display()
             )));
         }
         Ok(())
@@ -318,10 +326,7 @@ impl ProjectFile {
     }
 
     pub(crate) fn is_approved(&self, state_dir: &Path) -> bool {
-        match forwarded() {
-            Some(this) => this.laptop.approved.contains(&digest(self.text())),
-            None => self.approval(state_dir).is_file(),
-        }
+        user().has_approved(self.text(), &self.approval(state_dir))
     }
 
     /// Writes a new file, and approves it.

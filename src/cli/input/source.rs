@@ -9,8 +9,9 @@ use leasehold::internal::os::STDIN_PATHS;
 use leasehold::types::Parameters;
 
 use super::rows::{self, LINE};
-use super::{MAX_BYTES, expand_home, find, markdown, read_bytes, table};
+use super::{MAX_BYTES, expand_home, markdown, read_bytes, table};
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::user::user;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Format {
@@ -80,7 +81,7 @@ pub(crate) fn shown(file: &str) -> String {
 
 impl<'a> Source<'a> {
     pub(crate) fn parse(word: &'a str) -> Result<Source<'a>, Failure> {
-        let (path, found) = (expand_home(word)?, find(word)?);
+        let (path, found) = (expand_home(word)?, user().find(word)?);
         // Sweeps often leave directories with names such as lr=0.1.
         let is_file = found == Some(false);
         let format = Format::of_file(word);

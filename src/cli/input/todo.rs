@@ -8,10 +8,10 @@ use regex_lite::{Captures, Regex};
 
 use super::markdown::{self, Item, Nesting, has_box, is_markdown, item};
 use super::source::{is_stdin, read_file, shown, unfenced};
-use super::{expand_home, find, rows};
-use crate::cli::link::forwarded::{on_box, on_laptop};
+use super::{expand_home, rows};
 use crate::cli::link::messages::random_id;
 use crate::cli::output::failure::Failure;
+use crate::cli::user::user;
 
 /// The list at the root of a repository.
 pub(crate) const DEFAULT: &str = "TODO.md";
@@ -28,8 +28,8 @@ pub(crate) struct ListFile {
 impl ListFile {
     pub(crate) fn of_repository(root: &Path) -> Result<ListFile, Failure> {
         let path = root.join(DEFAULT);
-        let argument = on_laptop(&path).to_string_lossy().into_owned();
-        if find(&argument)?.is_none() {
+        let argument = user().path_for_user(&path).to_string_lossy().into_owned();
+        if user().find(&argument)?.is_none() {
             return Err(Failure::Refused(format!(
                 "there is no {argument}: write one with a bullet for each item, or name another file"
             )));
@@ -39,7 +39,7 @@ impl ListFile {
 
     pub(crate) fn named(file: &str) -> Result<ListFile, Failure> {
         let is_pipe = is_stdin(file) || file.starts_with("/dev/") || file.contains("/self/fd/");
-        let path = on_box(&std::path::absolute(expand_home(file)?)?);
+        let path = user().path_here(&std::path::absolute(expand_home(file)?)?);
         // A box may lack the file, or its directory.
         let directory = path.parent().and_then(|directory| directory.canonicalize().ok());
         let resolved =

@@ -91,6 +91,15 @@ impl Write for Channel {
     }
 }
 
+/// An error that the other side has reported.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+struct OtherSide(String);
+
+pub(crate) fn is_from_other_side(error: &io::Error) -> bool {
+    error.get_ref().is_some_and(|inner| inner.is::<OtherSide>())
+}
+
 /// Sends and receives JSON messages and files, each prefixed with its length. It never reads ahead, so raw bytes can follow.
 pub(crate) trait Talk: Read + Write + Sized {
     fn send(&mut self, message: &impl Serialize) -> io::Result<()> {
@@ -108,7 +117,7 @@ pub(crate) trait Talk: Read + Write + Sized {
 
     /// Receives what [`Talk::answer`] has sent.
     fn result<T: DeserializeOwned>(&mut self) -> io::Result<T> {
-        self.receive::<Result<T, String>>()?.map_err(io::Error::other)
+        self.receive::<Result<T, String>>()?.map_err(|words| io::Error::other(OtherSide(words)))
     }
 
     fn ask<T: DeserializeOwned>(&mut self, question: &impl Serialize) -> io::Result<T> {

@@ -1,11 +1,10 @@
-//! How a command that runs on a box reaches its user's laptop, for files, the editor, the pager and the browser.
+//! What a command on a box knows about its laptop, and how it reaches its relay. Commands use it through `user/`.
 
 use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::io;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex, PoisonError};
 
 use leasehold::internal::SHELL_NAME;
 use leasehold::internal::os::address_without_file;
@@ -14,7 +13,9 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::Talk;
-use super::messages::{Ask, Hello, Laptop};
+use super::messages::{Ask, Hello, Laptop, Refresh};
+use crate::cli::output::failure;
+use crate::cli::uncommitted::Uncommitted;
 
 /// Holds a [`Forwarded`] as JSON.
 pub(crate) const VARIABLE: &str = "LEASEHOLD_FORWARDED";
@@ -24,6 +25,8 @@ pub(crate) struct Forwarded {
     pub laptop: Laptop,
     /// The root of the box's checkout.
     pub root: PathBuf,
+    /// The laptop's working directory, from the root of its clone. The box may lack it.
+    pub subdirectory: PathBuf,
     /// The relay's process id. Only its direct child counts as forwarded, although other processes may inherit the variable.
     pub relay: u32,
     /// The name of the relay's abstract socket.
@@ -32,8 +35,23 @@ pub(crate) struct Forwarded {
     pub replaced: BTreeMap<String, Option<String>>,
     /// Whether the command queues or changes tasks.
     pub submits: bool,
-    /// The branch that was checked out before, if this command has switched to another.
-    pub left_branch: Option<String>,
+    pub checkout: Mutex<CheckoutState>,
+}
+
+/// How the box's checkout compares with the laptop's clone.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(crate) struct CheckoutState {
+    /// Whether it lacks files or packages of the laptop, because unfinished tasks use it.
+    pub is_behind: bool,
+    /// What it lacks apart from commits, such as `.env`.
+    pub withheld: Vec<String>,
+    /// The laptop's project files that differ from those here, by their paths from the root. `None` is one that it lacks.
+    pub project_files: BTreeMap<String, Option<String>>,
+    /// The digests of the project files that the user has approved.
+    pub approved: Vec<String>,
+    pub has_uncommitted: bool,
+    /// Which files those are. Absent if they are too many, or the laptop has an earlier version.
+    pub uncommitted: Option<Uncommitted>,
 }
 
 /// Present if this process runs a command for a laptop.
@@ -45,22 +63,14 @@ pub(crate) fn forwarded() -> Option<&'static Forwarded> {
     THIS.as_ref()
 }
 
-/// Translates a path in the laptop's clone to the box's checkout. Other paths are returned unchanged.
-pub(crate) fn on_box(path: &Path) -> PathBuf {
-    let moved = |this: &Forwarded| {
-        let own = this.laptop.roots.get(this.root.file_name()?.to_str()?)?;
-        Some(this.root.join(path.strip_prefix(own).ok()?).components().collect())
-    };
-    forwarded().and_then(moved).unwrap_or_else(|| path.into())
-}
-
-/// Translates a path in one of the box's checkouts to the laptop's clone. Other paths are returned unchanged.
-pub(crate) fn on_laptop(path: &Path) -> PathBuf {
-    let moved = |checkout: &Path| {
-        let root = forwarded()?.laptop.roots.get(checkout.file_name()?.to_str()?)?;
-        Some(Path::new(root).join(path.strip_prefix(checkout).ok()?).components().collect())
-    };
-    path.ancestors().find_map(moved).unwrap_or_else(|| path.into())
+/// On a box, the function that gets the laptop's latest commits. A server calls it before each change.
+pub(crate) fn refresher() -> Option<fn()> {
+    fn refresh() {
+        if let Some(Err(error)) = forwarded().map(|this| this.refresh(Refresh::UnlessInUse)) {
+            failure::warn(&error.to_string());
+        }
+    }
+    forwarded().and(Some(refresh))
 }
 
 impl Forwarded {
@@ -75,8 +85,7 @@ impl Forwarded {
 
     /// Sends a request, and returns the stream on which the laptop answers.
     pub(crate) fn begin(&self, ask: Ask) -> io::Result<UnixStream> {
-        let mut stream = UnixStream::connect_addr(&address_without_file(&self.socket)?)?;
-        stream.send(&Hello::Ask(ask)).map(|()| stream)
+        self.visit(&Hello::Ask(ask))
     }
 
     pub(crate) fn ask<T: DeserializeOwned>(&self, ask: Ask) -> io::Result<T> {
@@ -86,16 +95,28 @@ impl Forwarded {
         io::copy(&mut stream, &mut io::sink()).and(answer)
     }
 
-    /// Opens a file of the laptop, or else its standard input. The relay ends this process rather than cut the data short.
-    pub(crate) fn read(&self, path: Option<&Path>, is_streamed: bool) -> io::Result<UnixStream> {
-        let path = path.map(|path| path.to_string_lossy().into_owned());
-        let mut stream = self.begin(Ask::Read { path, is_streamed })?;
-        stream.result().map(|()| stream)
+    fn visit(&self, hello: &Hello) -> io::Result<UnixStream> {
+        let mut stream = UnixStream::connect_addr(&address_without_file(&self.socket)?)?;
+        stream.send(hello).map(|()| stream)
     }
 
-    /// The changes that turn the environment of this process back into that of the box's login shell.
-    pub(crate) fn restorations(&self) -> impl Iterator<Item = (OsString, Option<OsString>)> {
-        let replaced = self.replaced.iter().map(|(name, old)| (name.as_str(), old.as_ref()));
-        replaced.chain([(VARIABLE, None)]).map(|(name, old)| (name.into(), old.map(Into::into)))
+    pub(crate) fn checkout(&self) -> CheckoutState {
+        self.checkout.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(crate) fn refresh(&self, refresh: Refresh) -> io::Result<()> {
+        let state = self.visit(&Hello::Refresh(refresh))?.result()?;
+        *self.checkout.lock().unwrap_or_else(PoisonError::into_inner) = state;
+        Ok(())
+    }
+
+    /// The root of the laptop's clone or worktree that a checkout of the box follows.
+    pub(crate) fn root_on_laptop(&self, checkout: &Path) -> Option<&String> {
+        self.laptop.roots.get(checkout.file_name()?.to_str()?)
+    }
+
+    /// Whether a task in this directory needs the checkout to move, although other tasks use it.
+    pub(crate) fn must_move_for(&self, directory: &Path) -> bool {
+        directory.starts_with(&self.root) && self.checkout().is_behind
     }
 }

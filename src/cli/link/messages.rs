@@ -8,9 +8,9 @@ use std::io;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::cli::uncommitted::Uncommitted;
-
 pub(crate) const PROTOCOL: u32 = 1;
+/// Counts the additions to the protocol. From 1 on, a box answers [`Hello::Find`], and is never silent for more than 2 s.
+pub(crate) const REVISION: u32 = 1;
 /// The argument that makes this program the box's end of a link. The beginning of its input may follow, in Base64.
 pub(crate) const RELAY: &str = "--relay";
 /// Precedes the [`Greeting`]. Anything before it comes from the startup files of the box's shell.
@@ -26,13 +26,39 @@ pub(crate) enum Hello {
     Resume(String),
     /// Ends a session whose laptop has given up. It comes from a later relay.
     Settle(String),
+    /// Asks for the [`Project`]s that have one of these commits.
+    Find(Vec<String>),
     /// It comes from the forwarded command.
     Ask(Ask),
+    /// The forwarded command asks for another round of the mirror.
+    Refresh(Refresh),
+}
+
+/// Whether the files of the checkout follow the laptop's.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(crate) enum Refresh {
+    UnlessInUse,
+    EvenIfInUse,
+}
+
+/// A repository on the box.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Project {
+    /// The name of its main checkout.
+    pub checkout: String,
+    /// How many of its tasks the queue has, and how many of those have not ended.
+    pub tasks: usize,
+    pub unfinished: usize,
+    /// The seconds since its last use.
+    pub idle_for: f64,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Greeting {
     pub protocol: u32,
+    #[serde(default)]
+    pub revision: u32,
     pub version: String,
     pub committed_at: Option<i64>,
     /// False if the session to resume has ended.
@@ -50,6 +76,8 @@ pub(crate) struct Request {
     pub subdirectory: String,
     /// The checkouts of the laptop's other clones, if the command covers them too.
     pub other_checkouts: Vec<String>,
+    /// The ids of the clones that have adopted their checkouts, by the names of those.
+    pub adopters: BTreeMap<String, String>,
     /// Which of standard input, output and error are terminals.
     pub terminals: [bool; 3],
     /// Whether standard output and error lead to the same place, where their order matters.
@@ -80,8 +108,10 @@ impl Request {
 pub(crate) struct Venv {
     /// Relative to the root. Absent if it is outside the clone.
     pub path: Option<String>,
-    /// The packages that came from an index, as `NAME==VERSION`.
+    /// The packages that came from an index or a URL, as pip takes them.
     pub packages: Vec<String>,
+    /// The names of those that came from the laptop's own files, except the project.
+    pub local_packages: Vec<String>,
     /// Whether the project around it, or else that at the root, is installed in it.
     pub has_project: bool,
     pub is_active: bool,
@@ -96,18 +126,15 @@ pub(crate) struct Laptop {
     pub submitter: String,
     /// The roots of the laptop's clones, by the names of their checkouts.
     pub roots: BTreeMap<String, String>,
+    /// The current branches of those clones, or `HEAD`. Empty for a command during which they may change.
+    pub branches: BTreeMap<String, String>,
     pub has_pager: bool,
     /// Whether standard input is a file or a pipe.
     pub has_input: bool,
-    pub has_uncommitted: bool,
-    /// Which files those are. Absent if they are too many, or the laptop has an earlier version.
-    pub uncommitted: Option<Uncommitted>,
     /// The paths in the task's command that exist on the laptop.
     pub paths: Vec<String>,
     /// The names of the laptop's variables that the task may expect, without their values.
     pub variables: Vec<String>,
-    /// The digests of the project files that the user has approved.
-    pub approved: Vec<String>,
 }
 
 /// How a verb is forwarded.
@@ -123,6 +150,8 @@ pub(crate) struct Conduct {
     pub serves: bool,
     /// Whether it needs all variables of the login shell.
     pub needs_login: bool,
+    /// Whether it only continues earlier work, so that its laptop's commits do not replace those of another one.
+    pub follows_up: bool,
 }
 
 /// What git has to bring up to date for a verb.
@@ -211,6 +240,8 @@ pub(crate) enum Ask {
     },
     /// Starts a browser that signs in with this link.
     Browse(String),
+    /// The dialogue of `fetch` follows.
+    Fetch,
 }
 
 /// The recorded outcome of a command that changes the queue.

@@ -12,14 +12,15 @@ use std::io::{self, Read, Write};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-pub(crate) use channel::{Channel, Talk, pass, read_message, write_message};
+pub(crate) use channel::{Channel, Talk, is_from_other_side, pass, read_message, write_message};
 
 /// The most data in one frame.
 const MAX_FRAME: usize = 32 << 10;
 /// How much of a channel may be unread. This bounds the memory, and keeps a slow reader from blocking other channels.
 const WINDOW: usize = 1 << 20;
-/// How often an idle side sends a frame, so that the box can tell it from a laptop that has gone.
-const HEARTBEAT: Duration = Duration::from_secs(30);
+/// How often an idle side sends a frame, so that the other can tell it from one that has gone. Boxes of revision 0 use the first.
+pub(crate) const SLOW_HEARTBEAT: Duration = Duration::from_secs(30);
+pub(crate) const QUICK_HEARTBEAT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Kind {
@@ -111,18 +112,19 @@ struct Shared {
     incoming: Condvar,
     /// Wakes the writer of the connection, and [`Link::flush`].
     outgoing: Condvar,
+    heartbeat: Duration,
 }
 
 impl Link {
     pub(crate) fn of_laptop() -> Link {
-        Link::new(1, 2)
+        Link::new(1, 2, SLOW_HEARTBEAT)
     }
 
     pub(crate) fn of_box() -> Link {
-        Link::new(2, 1)
+        Link::new(2, 1, QUICK_HEARTBEAT)
     }
 
-    fn new(next_own: u32, next_foreign: u32) -> Link {
+    fn new(next_own: u32, next_foreign: u32, heartbeat: Duration) -> Link {
         let state = State {
             outbox: VecDeque::new(),
             acknowledged: 0,
@@ -138,7 +140,7 @@ impl Link {
             is_abandoned: false,
         };
         let (incoming, outgoing) = Default::default();
-        Link(Arc::new(Shared { state: Mutex::new(state), incoming, outgoing }))
+        Link(Arc::new(Shared { state: Mutex::new(state), incoming, outgoing, heartbeat }))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -239,7 +241,8 @@ impl Link {
                     && (state.sent == state.queued() || !state.is_in_step)
                     && reported.is_some_and(|reported| state.received < reported + 8)
             };
-            let waited = self.0.outgoing.wait_timeout_while(self.state(), HEARTBEAT, is_idle);
+            let waited =
+                self.0.outgoing.wait_timeout_while(self.state(), self.0.heartbeat, is_idle);
             let (state, _) = waited.unwrap_or_else(PoisonError::into_inner);
             if state.connection != connection || state.is_abandoned {
                 return Ok(());

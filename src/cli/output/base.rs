@@ -9,9 +9,8 @@ use leasehold::internal::{listed_names, merged_branches};
 
 use super::once::{Fact, Said};
 use super::{failure, out};
-use crate::cli::link::forwarded::forwarded;
-use crate::cli::link::messages::Laptop;
 use crate::cli::uncommitted::Uncommitted;
+use crate::cli::user::{LeftBehind, user};
 
 /// The code in the worktrees of new tasks.
 pub(crate) struct Base {
@@ -25,8 +24,8 @@ pub(crate) struct Base {
 impl Base {
     /// `inputs` are the files that the command has read, which need no commit.
     pub(crate) fn new(origin: Origin, inputs: &[PathBuf], said: &Said) -> Base {
-        let missing = match forwarded() {
-            Some(this) => left_on(&this.laptop, said),
+        let missing = match user().left_behind() {
+            Some(laptop) => left_on(&laptop, said),
             None if origin.has_uncommitted => {
                 let files = Uncommitted::read(origin.repository.as_ref(), inputs);
                 worth_naming(files.as_ref().ok(), said)
@@ -78,7 +77,7 @@ impl Base {
 }
 
 /// The changes that a box has not got, if they are worth a word.
-pub(crate) fn left_on(laptop: &Laptop, said: &Said) -> Option<String> {
+pub(crate) fn left_on(laptop: &LeftBehind, said: &Said) -> Option<String> {
     if laptop.has_uncommitted { worth_naming(laptop.uncommitted.as_ref(), said) } else { None }
 }
 

@@ -1,15 +1,16 @@
 //! How the program fails: one line on standard error, and an exit code.
 
 use std::error::Error;
-use std::io::Write;
+use std::fmt::Display;
+use std::io::{self, Write};
 use std::panic::PanicHookInfo;
 use std::process::ExitCode;
 
 use leasehold::domain::notation::abridged;
+use leasehold::internal::mirror;
+use leasehold::store::StoreError;
 
 use super::{line, systemd};
-use crate::cli::link::forwarded::forwarded;
-use crate::cli::link::messages::Ask;
 use crate::view::harmless::harmless;
 
 const FAILED: u8 = 1;
@@ -34,11 +35,23 @@ pub(crate) enum Failure {
 
 impl<E: Error + 'static> From<E> for Failure {
     fn from(error: E) -> Failure {
-        let queue_error = (&error as &dyn Error).downcast_ref::<leasehold::Error>();
-        match queue_error.map(leasehold::Error::code) {
-            Some("store_outcome_unknown") => Failure::Unknown(error.to_string()),
-            _ => Failure::Refused(error.to_string()),
+        let any = &error as &dyn Error;
+        let code = any.downcast_ref::<leasehold::Error>().map(leasehold::Error::code);
+        if code == Some("store_outcome_unknown") {
+            return Failure::Unknown(error.to_string());
         }
+        let is_of_machine = code.is_some_and(|code| code.starts_with("store_"))
+            || any.is::<StoreError>()
+            || any.downcast_ref::<io::Error>().is_some_and(|it| it.raw_os_error().is_some());
+        Failure::Refused(if is_of_machine { on_this_machine(&error) } else { error.to_string() })
+    }
+}
+
+/// Words a fault of this machine. A user on a laptop must know that it is the box's.
+pub(crate) fn on_this_machine(fault: &dyn Display) -> String {
+    match mirror::laptop() {
+        Some(laptop) => format!("on {}, {fault}", laptop.host()),
+        None => fault.to_string(),
     }
 }
 
@@ -105,17 +118,6 @@ fn describe(info: &PanicHookInfo<'_>) -> String {
         Some(place) => format!("{what} ({}:{})", place.file(), place.line()),
         None => what.to_owned(),
     }
-}
-
-/// Asks a question on the terminal. The default is no.
-pub(crate) fn confirm(question: &str) -> Result<bool, Failure> {
-    if let Some(this) = forwarded() {
-        return Ok(this.ask(Ask::Confirm(question.into()))?);
-    }
-    write!(std::io::stderr(), "{question} [y/N] ")?;
-    let mut answer = String::new();
-    std::io::stdin().read_line(&mut answer)?;
-    Ok(["y", "yes"].contains(&answer.trim().to_lowercase().as_str()))
 }
 
 pub(crate) fn warn(warning: &str) {

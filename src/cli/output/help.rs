@@ -26,7 +26,7 @@ Queue and run                          Review
 Tasks    show why cancel retry edit pause resume history steps remove prune
 Workers  stop restart parallel worker workers runs service serve token mcp
 More     doctor config completions demo submit park events notifications
-         backup restore relocate verify
+         fetch backup restore relocate verify
 `leasehold COMMAND --help` explains a command; `--help-all` describes them all.
 ";
 

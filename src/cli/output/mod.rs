@@ -14,6 +14,7 @@ pub(crate) mod once;
 pub(crate) mod out;
 pub(crate) mod outline;
 pub(crate) mod pager;
+pub(crate) mod paging;
 pub(crate) mod progress;
 pub(crate) mod queued;
 pub(crate) mod screen;

@@ -6,12 +6,8 @@
 use std::io::{ErrorKind, Write};
 use std::process::{Command, Stdio};
 
-use tokio::signal::unix::{SignalKind, signal};
-
 use super::failure::{self, Failure};
 use super::out;
-use crate::cli::link::forwarded::forwarded;
-use crate::cli::link::messages::Ask;
 
 /// What git sets unless the user has: show colours, and leave a short text on the screen.
 const DEFAULTS: [(&str, &str); 2] = [("LESS", "FRX"), ("LV", "-c")];
@@ -26,8 +22,6 @@ impl Pager {
     pub(crate) fn of_diffs() -> Option<Pager> {
         if !out::is_terminal() {
             return None;
-        } else if let Some(this) = forwarded() {
-            return this.laptop.has_pager.then(|| Pager(String::new()));
         }
         let of_diff = match git(&["config", "--bool", "pager.diff"]).as_deref() {
             Some("false") => return None,
@@ -43,17 +37,7 @@ impl Pager {
         (!matches!(line.trim(), "" | "cat")).then_some(Pager(line))
     }
 
-    /// Shows the text until the user quits. Returns false if the pager cannot start.
-    pub(crate) fn show(&self, text: &str) -> Result<bool, Failure> {
-        // These keys are meant for the pager.
-        let _caught = (signal(SignalKind::interrupt())?, signal(SignalKind::quit())?);
-        match forwarded() {
-            Some(this) => Ok(this.ask(Ask::Page(text.into()))?),
-            None => self.run(text),
-        }
-    }
-
-    /// As [`Pager::show`], for a caller that handles signals.
+    /// Shows the text until the user quits. Returns false if the pager cannot start. The caller handles Ctrl-C.
     pub(crate) fn run(&self, text: &str) -> Result<bool, Failure> {
         let is_built_in = BUILT_IN.contains(&self.0.as_str());
         let mut command = outside_repositories(if is_built_in { &self.0 } else { "sh" });

@@ -13,6 +13,7 @@ use leasehold::domain::settings::TaskSettings;
 use leasehold::domain::status::Status;
 use leasehold::domain::why::{HOST, OWNER, SLOTS, STATUS, TASK};
 use leasehold::domain::worktree;
+use leasehold::internal::listed_names;
 use leasehold::internal::{Caveat, SIZE, abridged, caveats, displaced_branch, size_warnings};
 use leasehold::store::Run;
 use leasehold::types::Access;
@@ -24,7 +25,7 @@ use super::once::{Fact, Said};
 use super::out;
 use crate::cli::args::billing;
 use crate::cli::config::project::{NAME, ProjectFile};
-use crate::cli::link::forwarded::{Forwarded, forwarded};
+use crate::cli::user::{LeftBehind, user};
 use crate::view::merges::{destination, has_check};
 use crate::view::reasons::reasons;
 
@@ -121,10 +122,10 @@ pub(crate) async fn warn_of_new(
     let queue = &abridged(queue);
     let task = queue.task(ids.first()?.as_ref()).await.ok()?;
     warn_of_stored_bill(queue, &task).await;
-    if let Some(this) = forwarded()
+    if let Some(laptop) = user().left_behind()
         && let Ok(stored) = queue.stored_task(&task).await
     {
-        warn_of_laptop(this, &task, &stored.settings, said);
+        warn_of_laptop(&laptop, &task, &stored.settings, said);
     }
     if task.execution_target.as_deref() != Some(worktree::TARGET) {
         warn_of_uncommitted(said);
@@ -164,22 +165,18 @@ pub(crate) fn warn_of_worktree(settings: &TaskSettings, said: &Said) {
 
 /// Locally, a task without a worktree sees the user's uncommitted changes. On a box it does not.
 pub(crate) fn warn_of_uncommitted(said: &Said) {
-    if let Some(Forwarded { laptop, .. }) = forwarded()
-        && let Some(missing) = left_on(laptop, said)
+    if let Some(laptop) = user().left_behind()
+        && let Some(missing) = left_on(&laptop, said)
     {
         failure::warn(&format!("{} has your last commit, without {missing}", laptop.host));
     }
 }
 
 /// On a box, warns of the laptop's files and variables that a new task seems to need.
-fn warn_of_laptop(
-    Forwarded { laptop, root, .. }: &Forwarded,
-    task: &Run,
-    settings: &TaskSettings,
-    said: &Said,
-) {
+fn warn_of_laptop(laptop: &LeftBehind, task: &Run, settings: &TaskSettings, said: &Said) {
     let host = &laptop.host;
-    if let Some(path) = laptop.paths.iter().find(|path| !Path::new(path).exists()) {
+    let is_missing = |path: &Path| !path.exists() && !user().has_newer_file(path);
+    if let Some(path) = laptop.paths.iter().find(|path| is_missing(path.as_ref())) {
         let advice = match path.starts_with('/') {
             true => "use a path relative to your project, or one that exists there",
             false => "commit it, or list it in .worktreeinclude if git ignores it",
@@ -200,12 +197,18 @@ fn warn_of_laptop(
             "the task does not get your {names}; pass a variable with --env {first}"
         ));
     }
+    if let Some(names) = listed_names(&Vec::from_iter(&laptop.withheld))
+        && settings.worktree.is_some()
+    {
+        failure::warn(&format!(
+            "the task does not get your changes to {names}, since unfinished tasks use the old ones on {host}; to send them, queue it from another `git worktree`"
+        ));
+    }
     if settings.access() >= Some(Access::Edit)
         && task.execution_target.as_deref() != Some(worktree::TARGET)
     {
         failure::warn(&format!(
-            "without a worktree, the agent's edits stay in {} on {host}",
-            root.display()
+            "without a worktree, the agent's edits stay on {host} until `leasehold fetch` copies them"
         ));
     }
 }

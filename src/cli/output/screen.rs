@@ -6,8 +6,7 @@ use rustix::termios::{self, LocalModes, OptionalActions, SpecialCodeIndex, Termi
 use unicode_width::UnicodeWidthChar;
 
 use super::{out, text};
-use crate::cli::link::forwarded::forwarded;
-use crate::cli::link::messages::Ask;
+use crate::cli::user::user;
 
 /// The alternate screen, without a cursor and without wrapping.
 pub(crate) const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[?7l";
@@ -74,8 +73,7 @@ impl Screen {
 
     pub(crate) fn enter() -> Screen {
         let keys = Keys::silence();
-        // On a box, the laptop reads the keys. If this request fails, Ctrl-C still works.
-        let _ = forwarded().map(|this| this.begin(Ask::Keys));
+        user().hand_over_keys();
         let _ = out::write(ENTER);
         Screen { keys, size: (0, 0), rows: Vec::new() }
     }

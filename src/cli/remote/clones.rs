@@ -12,7 +12,7 @@ use leasehold::internal::os::sync_file;
 use serde::{Deserialize, Serialize};
 
 use crate::cli::input::paths::home;
-use crate::cli::link::messages::random_id;
+use crate::cli::link::messages::{digest, random_id};
 use crate::cli::output::failure::Failure;
 
 /// The file in the git directory that has the id.
@@ -34,6 +34,46 @@ struct Record {
     common_dir: PathBuf,
     host: Option<String>,
     checkout: String,
+    /// Whether another clone has created that checkout.
+    #[serde(default)]
+    is_adopted: bool,
+}
+
+/// A clone or one of its worktrees, with its checkout on a box.
+#[derive(Debug, Clone)]
+pub(super) struct Linked {
+    /// For a linked worktree it is `CLONE.NAME`.
+    pub checkout: String,
+    /// The id by which the box knows the clone, if that has adopted the checkout.
+    pub adopter: Option<String>,
+    pub repository: Repository,
+}
+
+impl Linked {
+    fn new(file: &Path, record: &Record, repository: Repository) -> Linked {
+        let checkout = match &repository.worktree {
+            Some(name) => format!("{}.{name}", record.checkout),
+            None => record.checkout.clone(),
+        };
+        let id = file.file_name().unwrap_or_default().as_encoded_bytes();
+        let adopter = record.is_adopted.then(|| format!("{:.12}", digest(id)));
+        Linked { checkout, adopter, repository }
+    }
+
+    /// The linked worktrees of a clone.
+    pub fn worktrees(&self) -> Vec<Linked> {
+        let common_dir = &self.repository.common_dir;
+        let linked = |entry: fs::DirEntry| {
+            let name = entry.file_name().into_string().ok()?;
+            let file = fs::read_to_string(entry.path().join("gitdir")).ok()?;
+            let root = entry.path().join(file.trim_end()).parent()?.canonicalize().ok()?;
+            let checkout = format!("{}.{name}", self.checkout);
+            let repository = Repository { root, worktree: Some(name), ..self.repository.clone() };
+            Some(Linked { checkout, repository, adopter: self.adopter.clone() })
+        };
+        let entries = fs::read_dir(common_dir.join("worktrees")).into_iter().flatten();
+        entries.flatten().filter_map(linked).collect()
+    }
 }
 
 /// The laptop's directory for everything about boxes.
@@ -47,21 +87,20 @@ pub(super) fn has_any() -> bool {
     directory().is_ok_and(|directory| directory.exists())
 }
 
-/// The clones that use this host, each with the name of its checkout.
-pub(super) fn on_host(host: &str) -> impl Iterator<Item = (String, Repository)> {
+/// The clones that use this host.
+pub(super) fn on_host(host: &str) -> impl Iterator<Item = Linked> {
     let files = directory().and_then(|it| fs::read_dir(it.join("clones"))).into_iter().flatten();
     files.flatten().filter_map(move |file| {
-        let Record { common_dir, host: own, checkout } =
-            serde_json::from_slice(&fs::read(file.path()).ok()?).ok()?;
+        let record: Record = serde_json::from_slice(&fs::read(file.path()).ok()?).ok()?;
+        let common_dir = record.common_dir.clone();
         let id = fs::read_to_string(common_dir.join(MARKER)).ok()?;
         let root = common_dir.parent()?.to_owned();
-        let is_there = own? == host && file.file_name() == *id && common_dir.ends_with(".git");
-        is_there.then(|| {
-            (
-                checkout,
-                Repository { root, common_dir, worktree: None, subdirectory: PathBuf::new() },
-            )
-        })
+        let is_there = record.host.as_deref() == Some(host)
+            && file.file_name() == *id
+            && common_dir.ends_with(".git");
+        let repository =
+            Repository { root, common_dir, worktree: None, subdirectory: PathBuf::new() };
+        is_there.then(|| Linked::new(&file.path(), &record, repository))
     })
 }
 
@@ -126,10 +165,25 @@ impl Repository {
         repository.remember(None).map(|()| Some(host))
     }
 
-    /// The name of the checkout on the box. For a linked worktree it is `CLONE.NAME`.
-    pub(super) fn checkout(&self) -> Result<String, Failure> {
-        let clone = self.record()?.1.checkout;
-        Ok(self.worktree.as_ref().map_or(clone.clone(), |name| format!("{clone}.{name}")))
+    pub(super) fn linked(&self) -> Result<Linked, Failure> {
+        let (path, record) = self.record()?;
+        Ok(Linked::new(&path, &record, self.clone()))
+    }
+
+    /// Makes this clone use the checkout of another one.
+    pub(super) fn adopt(&self, checkout: &str) -> Result<(), Failure> {
+        let (path, record) = self.record()?;
+        Ok(save(&path, &Record { checkout: checkout.into(), is_adopted: true, ..record })?)
+    }
+
+    /// The name of the current branch, or `HEAD` if that is detached. Absent if git keeps it in a table instead of a file.
+    pub(super) fn branch(&self) -> Option<String> {
+        let linked =
+            self.worktree.as_ref().map(|name| self.common_dir.join("worktrees").join(name));
+        let head =
+            fs::read_to_string(linked.as_ref().unwrap_or(&self.common_dir).join("HEAD")).ok()?;
+        let branch = head.trim_end().strip_prefix("ref: refs/heads/").unwrap_or("HEAD");
+        (branch != ".invalid").then(|| branch.into())
     }
 
     fn read(&self) -> Result<Option<(PathBuf, Record)>, Failure> {
@@ -175,8 +229,8 @@ impl Repository {
         let name = self.root.file_name().unwrap_or_default().to_string_lossy();
         let name = name.replace(|c: char| !c.is_ascii_alphanumeric() && c != '_', "-");
         let checkout = format!("{:.40}-{id:.8}", name.trim_start_matches('-'));
-        let (path, record) =
-            (directory()?.join("clones").join(&id), Record { common_dir, host, checkout });
+        let path = directory()?.join("clones").join(&id);
+        let record = Record { common_dir, host, checkout, is_adopted: false };
         save(&path, &record)?;
         fs::write(marker, id)?;
         Ok((path, record))

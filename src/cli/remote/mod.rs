@@ -4,15 +4,17 @@
 //! in step with the laptop's. The `laptop/` only shows the output, and lends its files, editor, pager and browser. The command keeps
 //! running when the connection drops, and the laptop resumes it.
 
-pub(crate) mod before_submit;
+pub(crate) mod checkouts;
 pub(crate) mod clones;
 mod conduct;
 pub(crate) mod laptop;
-mod mirror;
+pub(crate) mod mirror;
+pub(crate) mod outputs;
+pub(crate) mod queueing;
 pub(crate) mod relay;
-mod venv;
+pub(crate) mod survey;
+pub(crate) mod venv;
 
-use clap::ArgMatches;
 use leasehold::internal::os::IS_CLIENT;
 
 use super::args::store::{StoreOption, VARIABLE};
@@ -22,6 +24,15 @@ use super::output::failure::{self, Failure};
 use clones::Repository;
 pub(crate) use conduct::Call;
 
+/// With these variables, the startup files of a shell believe that they already run in tmux, screen or zellij.
+const IN_MULTIPLEXER: [(&str, &str); 5] = [
+    ("TMUX", "/dev/null/tmux,0,0"),
+    ("STY", "0.leasehold"),
+    ("ZELLIJ", "0"),
+    ("TERM", "screen"),
+    ("TERM_PROGRAM", "tmux"),
+];
+
 /// Where a command goes.
 pub(crate) struct Target {
     pub host: String,
@@ -30,7 +41,7 @@ pub(crate) struct Target {
 }
 
 /// The box that this command line is for. `None` means this machine.
-pub(crate) fn target(store: &StoreOption, matches: &ArgMatches) -> Result<Option<Target>, Failure> {
+pub(crate) fn target(store: &StoreOption, call: Call<'_>) -> Result<Option<Target>, Failure> {
     if forwarded().is_some() {
         return Ok(None);
     }
@@ -46,8 +57,7 @@ pub(crate) fn target(store: &StoreOption, matches: &ArgMatches) -> Result<Option
     }
     let Some(repository) = Repository::here()? else { return Ok(None) };
     let Some(host) = repository.remembered_host()? else { return Ok(None) };
-    let call = Call(matches);
-    if store.local || call.needs_named_host() {
+    if store.local || call.profile.needs_named_host {
         if !store.local && call.shows_queue() && !IS_CLIENT {
             failure::say(&format!("queue on this machine, not on {host}"));
         }

@@ -6,6 +6,7 @@ use super::NewBatch;
 use super::appended::{Appended, KnownRow};
 use super::identity::Identity;
 use super::moved::{Moved, is_gone};
+use crate::client::directories::catch_up;
 use crate::client::{Queue, TaskRef};
 use crate::domain::batch::chain::{OldRow, chained};
 use crate::domain::batch::{
@@ -83,6 +84,7 @@ impl Queue {
                         },
                         error => error,
                     })?;
+                catch_up([&checked.first.settings]).await?;
                 appended.id =
                     rows.insert(SubmitBatch { is_in_order: false, ..checked }).batch.id.clone();
             }

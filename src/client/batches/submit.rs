@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::new_batch::MAX_BATCH_BYTES;
 use super::{NewBatch, OutputFiles};
+use crate::client::directories::catch_up;
 use crate::client::worktrees::Origins;
 use crate::client::{NewTask, Queue};
 use crate::config::Config;
@@ -61,6 +62,7 @@ impl Queue {
     /// Otherwise as [`Queue::submit`].
     pub async fn submit_batch(&self, batch: NewBatch) -> Result<String, Error> {
         let operation = self.checked_batch(batch, None).await?;
+        catch_up([&operation.first.settings]).await?;
         let (id, key) = (operation.batch.id.clone(), operation.key.clone());
         let first: Vec<String> =
             operation.tasks.iter().take(1).map(|task| task.id.clone()).collect();

@@ -10,6 +10,7 @@ use crate::domain::work::advice::{Checkout, Destination};
 use crate::domain::work::facts::{Location, Obscurity};
 use crate::domain::work::ids::WorkId;
 use crate::domain::worktree::DiffStat;
+use crate::worktree::mirror::users_path;
 use crate::worktree::{
     BranchFacts, BranchSummary, Repository, Search, Seat, Target, WorktreeError,
 };
@@ -223,9 +224,11 @@ impl Base<'_> {
                     let (root, is_elsewhere) = &question.seat;
                     let seat = Seat { root, is_elsewhere: *is_elsewhere };
                     let destination = Some(self.repository.destination(self.base_branch, seat));
-                    let checkout = branch.checkout.clone().map(|path| {
-                        let is_readers = !is_elsewhere && Path::new(&path) == Path::new(root);
-                        if is_readers { Checkout::Readers } else { Checkout::Other(path) }
+                    let checkout = branch.checkout.as_ref().and_then(|path| {
+                        if !is_elsewhere && Path::new(path) == Path::new(root) {
+                            return Some(Checkout::Readers);
+                        }
+                        users_path(path).map(Checkout::Other)
                     });
                     Answer { branch, stat, error: None, destination, is_base_gone, checkout }
                 }

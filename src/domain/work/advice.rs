@@ -82,6 +82,8 @@ pub(crate) struct Destination {
     pub directory: Option<String>,
     /// Whether that checkout has another branch checked out.
     pub needs_switch: bool,
+    /// Where to pull from, if the reader's laptop gets no branches of this repository.
+    pub remote: Option<String>,
 }
 
 impl Destination {
@@ -96,7 +98,12 @@ impl Destination {
     /// ```
     pub fn take(&self, branch: &str) -> String {
         let git = self.git();
-        let merge = format!("{git} merge {}", shell_word(branch));
+        let merge = match &self.remote {
+            Some(url) => {
+                format!("{git} pull --no-rebase {} {}", shell_word(url), shell_word(branch))
+            }
+            None => format!("{git} merge {}", shell_word(branch)),
+        };
         if self.needs_switch {
             format!("{git} switch {} && {merge}", shell_word(&self.branch))
         } else {

@@ -13,6 +13,7 @@ mod claims;
 mod consistency;
 mod conversations;
 mod dependencies;
+pub(crate) mod directories;
 mod edits;
 mod events;
 mod explain;

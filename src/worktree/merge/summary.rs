@@ -11,6 +11,7 @@ use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
 use crate::worktree::diff::between;
 use crate::worktree::git::Git;
+use crate::worktree::mirror::for_user;
 use crate::worktree::origin::TIMEOUT;
 
 #[derive(Debug, Clone)]
@@ -124,12 +125,21 @@ impl Repository {
 
     /// Where the reader takes the results of a base. The branch that is checked out stands in for a base that is no branch.
     pub(crate) fn destination(&self, base_branch: &str, seat: Seat<'_>) -> Destination {
+        for_user(self.local_destination(base_branch, seat), seat.root)
+    }
+
+    fn local_destination(&self, base_branch: &str, seat: Seat<'_>) -> Destination {
         let is_seat = |checkout: &String| Path::new(checkout) == Path::new(seat.root);
         let own_directory = seat.is_elsewhere.then(|| seat.root.to_owned());
         let Some(base) = self.branches.get(base_branch) else {
             let branch = self.substitute(seat.root).unwrap_or("BRANCH").to_owned();
             let directory = own_directory;
-            return Destination { branch, is_substitute: true, directory, needs_switch: false };
+            return Destination {
+                branch,
+                is_substitute: true,
+                directory,
+                ..Destination::default()
+            };
         };
         // git refuses to switch to a branch that another checkout has.
         let other = base.checkout.clone().filter(|it| !is_seat(it) && Path::new(it).exists());
@@ -138,6 +148,7 @@ impl Repository {
             is_substitute: false,
             needs_switch: other.is_none() && !base.checkout.as_ref().is_some_and(is_seat),
             directory: other.or(own_directory),
+            remote: None,
         }
     }
 

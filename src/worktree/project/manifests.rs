@@ -26,9 +26,6 @@ pub(crate) struct Manifests {
     pub are_installed: bool,
 }
 
-/// A file beside the checkouts that `--remote` keeps on a box.
-pub const MIRRORS_MARK: &str = ".leasehold-mirrors";
-
 fn is_manifest(file: &Path) -> bool {
     ECOSYSTEMS.iter().any(|it| it.is_manifest(file))
         || ["Gemfile", "Gemfile.lock", "composer.json", "composer.lock"]
@@ -44,7 +41,7 @@ impl Project {
 
     /// Whether the checkout only follows a laptop, so that nobody installs its packages.
     pub(super) fn is_mirror(&self) -> bool {
-        self.checkout.root.with_file_name(MIRRORS_MARK).exists()
+        crate::worktree::mirror::is_mirror(&self.checkout.root)
     }
 
     /// Whether the packages of the checkout are enough for its own commit.

@@ -35,7 +35,7 @@ pub(crate) use changes::Role;
 pub use doubts::Caveat;
 pub(super) use doubts::Watch;
 pub(super) use files::mark_unread;
-pub use manifests::{MIRRORS_MARK, lacks_packages};
+pub use manifests::lacks_packages;
 pub use propose::INSTALLED;
 pub use propose::Proposal;
 pub(super) use python::with_own_python;

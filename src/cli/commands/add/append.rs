@@ -17,6 +17,8 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::queued::{say_base, say_why_batch_waits, warn_of_repeats};
 use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{dry_run, out};
+use crate::cli::remote::queueing::{moving_warning, other_clone_warning};
+use crate::cli::user::user;
 
 impl QueueOptions {
     pub(super) async fn append(
@@ -44,7 +46,7 @@ impl QueueOptions {
             say_why_batch_waits(&queue, first, &stored.name).await;
         }
         if appended.added.start == 1 && appended.known.is_empty() {
-            warn_of_repeats(&queue, &batch, &appended.id).await;
+            warn_of_new_series(&queue, &batch, &appended).await;
             return self.finish(queue, &appended.id).await;
         }
         self.finish_rows(&queue, [unfinished_tasks(&appended), added].concat()).await
@@ -58,9 +60,16 @@ impl QueueOptions {
         let preview = queue.preview_append(&batch, self.batch.append_by.as_deref()).await;
         queue.release(snapshot).await;
 
-        let doubts = doubts_about(&preview?.0);
+        let (preview, new_rows) = preview?;
+        let mut doubts = doubts_about(&preview);
+        if new_rows.is_some() {
+            doubts.extend(moving_warning(&batch));
+        }
+        if preview.id.is_empty() {
+            doubts.extend(other_clone_warning(queue, &preview.name).await?);
+        }
         doubts.iter().for_each(|doubt| failure::say(doubt));
-        if doubts.is_empty() || failure::confirm("Queue them anyway?")? {
+        if doubts.is_empty() || user().confirm("Queue them anyway?")? {
             return Ok(());
         }
         Err(Failure::Refused("nothing was queued".into()))
@@ -116,6 +125,20 @@ impl QueueOptions {
         failure::say(&format!("dry run of {}", appended.in_words()));
         appended.warnings().iter().for_each(|warning| failure::say(warning));
         Ok(ExitCode::SUCCESS)
+    }
+}
+
+/// Warns if the first append of a batch may repeat earlier work.
+pub(in crate::cli::commands) async fn warn_of_new_series(
+    queue: &Queue,
+    batch: &NewBatch,
+    appended: &Appended,
+) {
+    warn_of_repeats(queue, batch, &appended.id).await;
+    match other_clone_warning(queue, &appended.name).await {
+        Ok(warning) => warning.iter().for_each(|warning| failure::warn(warning)),
+        // The rows are queued, so the command has succeeded.
+        Err(why) => failure::warn(&format!("cannot look for other clones: {}", why.words())),
     }
 }
 

@@ -9,7 +9,7 @@ use crate::cli::args::store::StateOption;
 use crate::cli::args::tasks;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::pager::Pager;
+use crate::cli::output::paging::Paging;
 use crate::view::code::restore_command;
 use crate::view::patch;
 
@@ -17,7 +17,7 @@ pub(super) async fn print(
     queue: &Queue,
     word: &str,
     state: &StateOption,
-    pager: Option<&Pager>,
+    pager: Option<&Paging>,
 ) -> Result<(), Failure> {
     let ran = match ran_code(queue, word).await {
         Err(error) if error.is_not_found() => return Err(tasks::missing(queue, word).await),
@@ -64,7 +64,7 @@ fn read(ran: &RanCode, state: &StateOption) -> Result<Vec<u8>, Failure> {
     })
 }
 
-fn show(bytes: &[u8], pager: Option<&Pager>) -> Result<(), Failure> {
+fn show(bytes: &[u8], pager: Option<&Paging>) -> Result<(), Failure> {
     if !out::is_terminal() {
         return out::copy(bytes).map(drop);
     }

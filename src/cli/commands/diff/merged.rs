@@ -7,7 +7,7 @@ use leasehold::Queue;
 use leasehold::client::MergedBranch;
 use leasehold::domain::describe::quoted;
 use leasehold::internal::{
-    MergedCommit, MergedReview, Reviewed, git_command, merged_branches, merged_review,
+    Git, MergedCommit, MergedReview, Reviewed, merged_branches, merged_review,
 };
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
@@ -15,7 +15,7 @@ use unicode_width::UnicodeWidthStr;
 use super::{Diff, Printed};
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
-use crate::cli::output::pager::Pager;
+use crate::cli::output::paging::Paging;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::view::harmless::harmless;
 use crate::view::merged_branch::{
@@ -28,7 +28,7 @@ impl Diff {
         &self,
         queue: &Queue,
         limit: Option<usize>,
-        pager: Option<&Pager>,
+        pager: Option<&Paging>,
     ) -> Result<(), Failure> {
         let branches = merged_branches(queue).await?;
         if branches.is_empty()
@@ -77,8 +77,7 @@ impl Diff {
 
 /// The output of git, if it succeeds.
 fn git(directory: &str, arguments: &[&str]) -> Option<String> {
-    let output = git_command(directory.as_ref(), None).ok()?.args(arguments).output().ok()?;
-    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
+    Git::at(directory).text(arguments).ok().map(|text| text.trim().to_owned())
 }
 
 /// A pull request is compared with the remote's base, so it differs from this diff unless the local base equals that.

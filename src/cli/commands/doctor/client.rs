@@ -11,7 +11,7 @@ use std::process::{Command, Stdio};
 
 use leasehold::domain::build::VERSION;
 use leasehold::internal::os::sync_file;
-use leasehold::internal::{git_command, with_terminal_signals_blocked};
+use leasehold::internal::{Git, with_terminal_signals_blocked};
 use leasehold::process::check_program;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{Mode, OFlags, open};
@@ -74,7 +74,7 @@ fn output_of(command: &mut Command) -> io::Result<String> {
 fn ssh_options() -> Verdict {
     // With -G it only reads its options.
     let read = |mut ssh: Command| output_of(ssh.args(["-F", "/dev/null", "-G", "localhost"]));
-    match ssh::command("").and_then(read) {
+    match ssh::sharing_command("").and_then(read) {
         Ok(_) => Ok("ssh has the options for a shared connection".into()),
         Err(error) => {
             Err(problem(format!("cannot use ssh ({error})"), "it must be OpenSSH 7.6 or later"))
@@ -96,8 +96,7 @@ fn ssh_socket() -> Verdict {
 
 fn git() -> Verdict {
     let advice = "install git 2.31 or later, on macOS with `xcode-select --install`";
-    let version =
-        git_command("/".as_ref(), None).and_then(|mut git| output_of(git.arg("--version")));
+    let version = Git::at("/").text(["--version"]);
     let version = version.map_err(|error| problem(format!("cannot use git ({error})"), advice))?;
     let numbers = version.split([' ', '.']).filter_map(|part| part.parse::<u32>().ok());
     match numbers.lt(MIN_GIT) {

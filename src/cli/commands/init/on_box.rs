@@ -18,7 +18,7 @@ use crate::cli::logind::logout_of;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::place::Place;
-use crate::cli::remote::before_submit::install_packages;
+use crate::cli::remote::queueing::install_packages;
 use crate::view::harmless::harmless;
 
 pub(super) fn prepare(

@@ -14,12 +14,12 @@ use tokio::time::{sleep, timeout};
 use super::Overview;
 use super::room::Room;
 use crate::cli::args::store::StoreOption;
-use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::screen::Screen;
 use crate::cli::output::text::{self, Colour, paint};
 use crate::cli::signals::interrupted;
+use crate::cli::user::user;
 use crate::cli::watch::report_outage;
 use crate::view::harmless::harmless;
 use crate::view::times::now;
@@ -106,7 +106,7 @@ fn draw(screen: &mut Screen, Latest { text, time, outage }: &Latest) {
         format!("{heading}\n{}\n\n", harmless(&error.to_string()))
     });
     let state = if time.is_empty() { "reading the store".into() } else { format!("as of {time}") };
-    let host = forwarded().map(|this| format!(" on {}", this.laptop.host)).unwrap_or_default();
+    let host = user().box_host().map(|host| format!(" on {host}")).unwrap_or_default();
     screen.draw(
         &(warning.unwrap_or_default() + text),
         &paint(&format!("q quits · {state}{host}"), Colour::Dim),

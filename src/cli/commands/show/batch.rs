@@ -10,7 +10,7 @@ use leasehold::store::Run;
 use leasehold::types::Batch;
 use serde::Serialize;
 
-use super::{block, chosen_limits, chosen_needs, lines, linked, notification};
+use super::{block, chosen_limits, chosen_needs, files, lines, linked, notification};
 use crate::cli::commands::notifications::shown;
 use crate::cli::output::batch::{
     BatchJson, Failed, argument, first_attention, first_failures, first_open_failures, first_task,
@@ -113,6 +113,9 @@ pub(super) async fn show(
         (!batch.has_ended()).then(|| (format!("leasehold wait {name}"), "waits for its end")),
     );
     next.extend(results_command(queue, batch).await);
+    if detail.is_some_and(files::can_be_fetched) {
+        next.push((format!("leasehold fetch {name}"), files::PURPOSE));
+    }
     let outcomes = if pieces.is_empty() {
         let failures = first_open_failures(queue, batch).await?;
         next.extend(remedies(queue, batch, &failures).await);

@@ -4,7 +4,6 @@ use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use std::fs::{self, File};
 use std::io::{self, BufReader, IsTerminal};
-use std::os::fd::{AsFd, OwnedFd};
 use std::process::ExitCode;
 use std::sync::mpsc;
 use std::thread;
@@ -31,7 +30,6 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::submitter::{this_directory, with_shell};
 use crate::cli::args::{agent_kinds, environment};
 use crate::cli::config::project::{Merging, ProjectFile};
-use crate::cli::link::forwarded::forwarded;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::once::Said;
 use crate::cli::output::queued::{
@@ -39,6 +37,7 @@ use crate::cli::output::queued::{
     warn_of_worktree,
 };
 use crate::cli::output::tracker::Tracker;
+use crate::cli::user::user;
 
 /// At most this many tasks are read before they are stored,
 const MAX_TASKS: usize = 4000;
@@ -128,15 +127,7 @@ fn names_others(source: &str) -> Result<bool, Failure> {
 }
 
 fn open(source: &str) -> Result<Input, Failure> {
-    // Past the buffer of the standard library, which nobody else uses here.
-    let file = match (forwarded(), source) {
-        (Some(this), _) => {
-            let stream = this.read((source != "-").then_some(source.as_ref()), true);
-            stream.map(|stream| OwnedFd::from(stream).into())
-        }
-        (None, "-") => io::stdin().as_fd().try_clone_to_owned().map(File::from),
-        (None, name) => File::open(name),
-    };
+    let file = user().open((source != "-").then_some(source.as_ref()), true);
     let file = file.map_err(|error| unreadable(source, &error))?;
     Ok(Records::new(BufReader::with_capacity(1 << 16, file), is_ready))
 }

@@ -13,9 +13,10 @@ use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
-use super::dial::{self, News};
+use super::connection::{Problem, Remarks};
+use super::dial::{self, AFTER_REFUSAL, News};
 use super::lending::Lender;
-use super::ssh::{Problem, Remarks};
+use super::ssh::Ssh;
 use super::unsettled::Unsettled;
 use super::{SLOW, size};
 use crate::cli::input::todo;
@@ -28,10 +29,11 @@ use crate::cli::output::out;
 use crate::cli::output::pager::Pager;
 use crate::cli::output::screen::{self, Keys};
 use crate::cli::remote::Call;
-use crate::cli::remote::clones::Repository;
+use crate::cli::remote::clones::Linked;
+use crate::cli::remote::conduct::Loan;
 use crate::cli::remote::mirror::clone::Named;
 
-/// How long a command that does not wait tries to reach the box.
+/// How long a command that does not wait tries to reach the box again.
 const PATIENCE: Duration = Duration::from_secs(14);
 /// Requests below this size in bytes may be passed as an argument of ssh, which saves a round trip.
 const MAX_PUBLIC: usize = 2000;
@@ -94,23 +96,23 @@ impl<'a> Attempt<'a> {
     pub fn new(
         mut request: Request,
         call: Call<'a>,
-        clones: Vec<(String, Repository)>,
+        clones: Vec<Linked>,
         deadline: Option<Instant>,
         is_repeated: bool,
     ) -> Result<Attempt<'a>, Failure> {
         let (link, host) = (Link::of_laptop(), request.laptop.host.clone());
         let earlier = Unsettled::left_for(&request);
-        let pager = (call.verb() == "diff").then(Pager::of_diffs).flatten();
+        let pager = (call.profile.loan == Loan::Pager).then(Pager::of_diffs).flatten();
         request.unsettled = earlier.iter().map(|it| it.id.clone()).collect();
         request.laptop.has_pager = pager.is_some();
         let mut inputs = call.words(&["each", "from"]);
-        if call.verb() == "todo" {
-            let default = clones.first().map(|(_, clone)| clone.root.join(todo::DEFAULT));
+        if call.profile.loan == Loan::TodoList {
+            let default = clones.first().map(|clone| clone.repository.root.join(todo::DEFAULT));
             inputs.extend(call.value("file").or_else(|| Some(default?.to_str()?.into())));
         }
         let lender = Lender {
             host,
-            verb: call.verb().into(),
+            loan: call.profile.loan,
             arguments: request.arguments.clone(),
             named: Named { base: call.value("base"), inputs },
             clones,
@@ -173,7 +175,7 @@ impl<'a> Attempt<'a> {
         // These requests only read and contain no secret, so they can go on ssh's command line.
         let is_public = *conduct == Conduct::default()
             && unsettled.is_empty()
-            && matches!(self.call.verb(), "status" | "list" | "log" | "history" | "workers")
+            && self.call.profile.is_public
             && self.call.value::<String>("url").is_none()
             && serde_json::to_vec(&self.request)?.len() < MAX_PUBLIC;
         if is_public {
@@ -269,7 +271,11 @@ impl<'a> Attempt<'a> {
                     problem.in_words(self.host()) + self.nothing_changed(),
                 )));
             }
+            Event::Line(News::Disconnected(Some(refusal @ Problem::Refused(_)))) => {
+                return self.refused(&refusal);
+            }
             Event::Line(News::Disconnected(problem)) => {
+                self.ssh = None;
                 self.problem = problem;
                 self.down.get_or_insert((Instant::now(), false));
             }
@@ -301,6 +307,18 @@ impl<'a> Attempt<'a> {
         None
     }
 
+    /// Only a command that waits has time for another login.
+    fn refused(&mut self, refusal: &Problem) -> Option<Result<End, Failure>> {
+        let reason = refusal.in_words(self.host());
+        self.ssh = None;
+        self.down = Some((self.down.map_or_else(Instant::now, |(since, _)| since), true));
+        if !self.call.is_patient() {
+            return Some(self.give_up(&format!("the connection is lost, and ssh {reason}")));
+        }
+        self.tell(&format!("{reason}; trying again in {} minutes", AFTER_REFUSAL.as_secs() / 60));
+        None
+    }
+
     /// Reports earlier commands, and lets this one start unless it repeats one of them.
     fn start(
         &mut self,
@@ -316,7 +334,10 @@ impl<'a> Attempt<'a> {
         if self.request.conduct.changes {
             match Unsettled::create(&self.id, &self.request) {
                 Ok(own) => self.own = Some(own),
-                Err(error) => return Some(Err(error.into())),
+                Err(error) => {
+                    let words = format!("on this machine, {error}{}", self.nothing_changed());
+                    return Some(Err(Failure::Refused(words)));
+                }
             }
         }
         self.is_running = true;
@@ -381,9 +402,11 @@ impl<'a> Attempt<'a> {
                 self.call.is_patient() || self.lender.is_lending_terminal.load(Ordering::SeqCst)
             }
         };
+        // A first login may wait for a second factor, and ssh has its own timeouts.
+        let patience = if is_first { Ssh::to(self.host()).patience() } else { PATIENCE };
         if self.deadline.is_some_and(|deadline| Instant::now() > deadline) && !is_first {
             return Some(self.give_up("the wait timed out without a connection"));
-        } else if since.elapsed() > PATIENCE && !is_patient {
+        } else if since.elapsed() > patience && !is_patient {
             return Some(match (is_first, &self.problem) {
                 (true, _) => Err(Failure::Refused(format!(
                     "cannot reach {}: it does not answer{}",
@@ -399,7 +422,11 @@ impl<'a> Attempt<'a> {
             self.remarks.show();
         } else if since.elapsed() > SLOW && !is_told {
             self.down = Some((since, true));
-            self.tell(&format!("the connection to {} is lost; reconnecting", self.host()));
+            let why = match &self.problem {
+                Some(Problem::Unreachable(why)) => format!(" ({why})"),
+                _ => String::new(),
+            };
+            self.tell(&format!("the connection to {} is lost{why}; reconnecting", self.host()));
         }
         None
     }
@@ -464,7 +491,8 @@ impl<'a> Attempt<'a> {
         }
         match (&end, self.version.as_ref().filter(|version| *version != VERSION)) {
             (Ok(End::Code(code)), Some(version))
-                if *code == 2 && !self.request.conduct.waits || self.call.verb() == "doctor" =>
+                if *code == 2 && !self.request.conduct.waits
+                    || self.call.profile.compares_versions =>
             {
                 failure::say(&format!(
                     "{host} has leasehold {version}, and this is {VERSION}; if the box is behind, run `leasehold init --remote {host} --install`",

@@ -6,11 +6,14 @@ use std::time::{Duration, Instant};
 
 use rustix::process::Pid;
 
-use super::ssh::{self, Connection, Problem, Remarks};
+use super::connection::{Connection, Problem, Remarks};
+use super::ssh::Ssh;
 use crate::cli::link::Link;
 use crate::cli::link::messages::{Greeting, Hello};
 
 const BACKOFF: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(3)];
+/// The delay after a refused login. Servers lock an account that fails too often.
+pub(super) const AFTER_REFUSAL: Duration = Duration::from_secs(600);
 /// If the shared connection fails within this time, it was probably reset during a sleep, so a new one is tried.
 const RESET_WITHIN: Duration = Duration::from_secs(4);
 
@@ -34,7 +37,9 @@ pub(super) fn keep_connected(
     report: impl Fn(News) -> bool + Send + 'static,
 ) -> io::Result<()> {
     let (host, id, link, remarks) = (host.to_owned(), id.to_owned(), link.clone(), remarks.clone());
-    let (began, mut may_be_reset) = (Instant::now(), ssh::is_connected(&host));
+    let ssh = Ssh::to(&host);
+    let began = Instant::now();
+    let mut may_be_reset = ssh.has_master();
     let mut hello = Hello::Start(id.clone());
     let frames = if is_public { link.first_frames() } else { Vec::new() };
     let mut connection = Ok(Connection::open(&host, &hello, &frames, &remarks)?);
@@ -46,13 +51,15 @@ pub(super) fn keep_connected(
                 (hello, backoff) = (Hello::Resume(id.clone()), Duration::ZERO);
             }
             let was_reset = std::mem::take(&mut may_be_reset)
-                && began.elapsed() < RESET_WITHIN
+                && (began.elapsed() < RESET_WITHIN || ssh.has_left_users_master())
                 && matches!(problem, Some(Problem::Unreachable(_)));
             backoff = (backoff * 2).clamp(BACKOFF[0], BACKOFF[1]);
+            let delay =
+                if matches!(problem, Some(Problem::Refused(_))) { AFTER_REFUSAL } else { backoff };
             if !was_reset && !report(News::Disconnected(problem)) {
                 return;
             }
-            sleep(backoff);
+            sleep(delay);
             connection = Connection::open(&host, &hello, &[], &remarks);
         }
     });
@@ -69,6 +76,7 @@ fn serve(
     report(News::Dialling(Pid::from_child(&connection.ssh)));
     connection.ssh.stdin.take().into_iter().for_each(|input| link.write_to(input));
     let served = connection.greeting().map(|greeting| {
+        let _watch = connection.watch_link(link, &greeting);
         report(News::Connected(greeting));
         link.read_from(&mut connection.output);
     });

@@ -2,17 +2,20 @@
 
 use std::fs::File;
 use std::io::{self, IsTerminal, stderr, stdin};
+use std::process::Stdio;
 
 use leasehold::domain::build::{Build, VERSION};
 use leasehold::domain::describe::quoted;
 use leasehold::domain::secret::masked;
 use leasehold::internal::os::IS_CLIENT;
 
+use super::connection::{Problem, probe};
 use super::release;
-use super::ssh::{self, Connection, Problem, Remarks};
-use crate::cli::link::messages::{Greeting, Hello};
+use super::ssh::Ssh;
+use crate::cli::link::messages::Greeting;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
+use crate::cli::user::user;
 
 const DESTINATION: &str = "~/.local/bin/leasehold";
 const OTHER_WAYS: &str =
@@ -36,7 +39,7 @@ pub(super) fn provide(host: &str, may_copy: bool, release: Option<&str>) -> Resu
         }
         Err(Problem::Missing) => format!("leasehold is not installed on {host}"),
         Err(Problem::Older) => format!("the leasehold on {host} is too old for this one"),
-        Err(problem @ Problem::Unreachable(_)) => {
+        Err(problem @ (Problem::Unreachable(_) | Problem::Refused(_))) => {
             let problem = problem.in_words(host);
             return Err(Failure::Refused(format!(
                 "{problem}; `ssh {}` must work first",
@@ -57,7 +60,7 @@ pub(super) fn provide(host: &str, may_copy: bool, release: Option<&str>) -> Resu
             };
             let question = format!("{state}. Copy {what} to {DESTINATION} there?");
             let can_ask = stdin().is_terminal() && stderr().is_terminal();
-            if may_copy || can_ask && failure::confirm(&question)? {
+            if may_copy || can_ask && user().confirm(&question)? {
                 return copy(host, &system, &source);
             }
             format!("add --install to copy {what} to {DESTINATION} there")
@@ -117,28 +120,6 @@ fn copy(host: &str, system: &str, source: &Source) -> Result<(), Failure> {
     probe(host)?.map(drop).map_err(|problem| Failure::Refused(problem.in_words(host)))
 }
 
-fn probe(host: &str) -> io::Result<Result<Greeting, Problem>> {
-    let remarks = Remarks::default();
-    let mut connection = Connection::open(host, &Hello::Probe, &[], &remarks)?;
-    let greeting = spawn_showing(&remarks, move || connection.greeting());
-    greeting.ok_or_else(|| io::Error::other("ssh has failed"))
-}
-
-/// Runs something that waits for ssh. If that takes long, ssh may be asking the user to touch a key or to visit a page.
-fn spawn_showing<T: Send + 'static>(
-    remarks: &Remarks,
-    work: impl FnOnce() -> T + Send + 'static,
-) -> Option<T> {
-    let (sender, result) = std::sync::mpsc::channel();
-    std::thread::spawn(move || sender.send(work()));
-    loop {
-        match result.recv_timeout(super::SLOW) {
-            Err(std::sync::mpsc::RecvTimeoutError::Timeout) => remarks.show(),
-            ended => return ended.ok(),
-        }
-    }
-}
-
 /// As `uname -sm` prints it.
 fn own_system() -> String {
     let name = rustix::system::uname();
@@ -147,7 +128,7 @@ fn own_system() -> String {
 
 /// Runs a script on the box, and returns its last line.
 fn run(host: &str, script: &str, input: Option<File>) -> io::Result<String> {
-    let mut ssh = ssh::start(host, script)?;
+    let mut ssh = Ssh::to(host).start(script, Stdio::piped())?;
     if let Some((mut input, mut pipe)) = input.zip(ssh.stdin.take()) {
         std::thread::spawn(move || io::copy(&mut input, &mut pipe));
     }

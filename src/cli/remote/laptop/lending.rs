@@ -15,25 +15,27 @@ use rustix::process::getpgrp;
 use rustix::termios::tcgetpgrp;
 
 use super::tunnel::Tunnel;
-use crate::cli::args::editor::run_editor;
 use crate::cli::args::store::StateOption;
 use crate::cli::config::project::ProjectFile;
 use crate::cli::input::expand_home;
 use crate::cli::link::messages::{Ask, random_id};
 use crate::cli::link::{Channel, Link, Talk, pass};
-use crate::cli::output::failure::{self, Failure};
+use crate::cli::output::failure::Failure;
 use crate::cli::output::pager::Pager;
-use crate::cli::remote::clones::Repository;
+use crate::cli::remote::clones::Linked;
+use crate::cli::remote::conduct::Loan;
 use crate::cli::remote::mirror::{self, clone::Named};
+use crate::cli::remote::outputs;
+use crate::cli::user::{Here, User};
 use crate::cli::{browser, private_file};
 
 pub(super) struct Lender {
     pub host: String,
-    pub verb: String,
+    pub loan: Loan,
     pub arguments: Vec<String>,
     pub named: Named,
-    /// The clones that the box may mirror, each with the name of its checkout. That of the working directory is first.
-    pub clones: Vec<(String, Repository)>,
+    /// The clones that the box may mirror. That of the working directory is first.
+    pub clones: Vec<Linked>,
     pub pager: Option<Pager>,
     pub link: Link,
     pub tunnel: OnceLock<Arc<Tunnel>>,
@@ -52,13 +54,18 @@ impl Lender {
         let to_box = &mut channel;
         match ask {
             Ask::Mirror(name) => {
-                let found = self.clones.iter().position(|(own, _)| *own == name);
+                let found = self.clones.iter().position(|own| own.checkout == name);
                 let index = found.ok_or(ErrorKind::PermissionDenied)?;
                 let named = if index == 0 { &self.named } else { &Named::default() };
-                return mirror::clone::serve(&self.clones[index].1, named, &self.host, channel);
+                return mirror::clone::serve(
+                    &self.clones[index].repository,
+                    named,
+                    &self.host,
+                    channel,
+                );
             }
             Ask::Input => {
-                self.only_for(&["open", "mcp"])?;
+                self.only_for(&[Loan::Dashboard, Loan::Input])?;
                 pass(Foreground, &mut *to_box)?;
             }
             Ask::Read { path: None, .. } => {
@@ -90,16 +97,15 @@ impl Lender {
                         || self.arguments.contains(&format!("--env={name}"));
                 to_box.answer(&Ok(std::env::var(&name).ok().filter(|_| is_named)))?;
             }
-            Ask::Confirm(question) => {
-                to_box.answer(&failure::confirm(&question).map_err(io_error))?
-            }
+            Ask::Confirm(question) => to_box.answer(&Here.confirm(&question))?,
             Ask::Edit(text) => to_box.answer(&self.with_terminal(|| self.edit(&text)))?,
             Ask::Page(text) => to_box.answer(&self.with_terminal(|| {
                 self.pager.as_ref().map_or(Ok(false), |pager| pager.run(&text).map_err(io_error))
             }))?,
             Ask::Listen { wanted, port } => {
-                let opened =
-                    self.only_for(&["open"]).and_then(|()| Tunnel::open(&self.link, wanted, port));
+                let opened = self
+                    .only_for(&[Loan::Dashboard])
+                    .and_then(|()| Tunnel::open(&self.link, wanted, port));
                 let port = opened.map(|tunnel| self.tunnel.get_or_init(|| tunnel).port);
                 to_box.answer(&port.map(|port| (port, browser::tunnel(port))))?;
             }
@@ -107,14 +113,20 @@ impl Lender {
                 let tunnel = self.tunnel.get().ok_or(ErrorKind::PermissionDenied)?;
                 to_box.answer(&tunnel.browse(link))?;
             }
+            Ask::Fetch => {
+                self.only_for(&[Loan::OutputFiles])?;
+                let clone = self.clones.first().ok_or(ErrorKind::PermissionDenied)?;
+                let may_replace = self.arguments.iter().any(|word| word == "--force");
+                outputs::receive(&clone.repository, may_replace, to_box)?;
+            }
             Ask::Output | Ask::Errors | Ask::Start(_) | Ask::Keys => {}
         }
         channel.finish();
         Ok(())
     }
 
-    fn only_for(&self, verbs: &[&str]) -> io::Result<()> {
-        verbs.contains(&&*self.verb).then_some(()).ok_or(ErrorKind::PermissionDenied.into())
+    fn only_for(&self, loans: &[Loan]) -> io::Result<()> {
+        loans.contains(&self.loan).then_some(()).ok_or(ErrorKind::PermissionDenied.into())
     }
 
     /// A path that the verb reads by default, an argument, or the end of one such as `--each=csv:FILE` or `@FILE`.
@@ -130,17 +142,16 @@ impl Lender {
     }
 
     fn in_checkout(&self, directory: &str) -> io::Result<PathBuf> {
-        self.only_for(&["init"])?;
+        self.only_for(&[Loan::ProjectFile])?;
         let is_inside =
             Path::new(directory).components().all(|it| matches!(it, Component::Normal(_)));
-        let (_, clone) =
-            self.clones.first().filter(|_| is_inside).ok_or(ErrorKind::PermissionDenied)?;
-        Ok(clone.root.join(directory))
+        let clone = self.clones.first().filter(|_| is_inside).ok_or(ErrorKind::PermissionDenied)?;
+        Ok(clone.repository.root.join(directory))
     }
 
     /// Receives a backup, which gets its name only when it is complete.
     fn write(&self, path: &str, may_replace: bool, channel: &mut Channel) -> io::Result<()> {
-        let path = self.only_for(&["backup"]).and_then(|()| self.named(path))?;
+        let path = self.only_for(&[Loan::Backup]).and_then(|()| self.named(path))?;
         if !may_replace && path.symlink_metadata().is_ok() {
             return Err(io::Error::other("it exists; use --force to overwrite it"));
         }
@@ -156,10 +167,10 @@ impl Lender {
     }
 
     fn edit(&self, text: &str) -> io::Result<String> {
-        self.only_for(&["edit", "retry", "schedule"])?;
+        self.only_for(&[Loan::Editor])?;
         let (path, mut file) = private_file::temporary("toml")?;
         file.write_all(text.as_bytes())?;
-        let edited = run_editor(&path).and_then(|()| crate::cli::input::read_text(&path));
+        let edited = Here.edit(&path).and_then(|()| crate::cli::input::read_text(&path));
         match &edited {
             Ok(edited) if edited != text => drop(self.edited.set(path)),
             _ => drop(fs::remove_file(path)),

@@ -1,6 +1,8 @@
 //! The laptop's end of `--remote`.
 
+pub(crate) mod adoption;
 mod attempt;
+mod connection;
 mod dial;
 mod expectations;
 mod install;
@@ -10,7 +12,7 @@ pub(crate) mod ssh;
 mod tunnel;
 mod unsettled;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{IsTerminal, stderr, stdin, stdout};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -18,12 +20,14 @@ use std::time::{Duration, Instant};
 use rustix::fs::fstat;
 use rustix::termios::tcgetwinsize;
 
-use super::clones::{self, Repository};
+use super::checkouts::main_name;
+use super::clones::{self, Linked, Repository};
+use super::conduct::Loan;
 use super::{Call, Target, venv};
-use crate::cli::args::habits::has_input;
 use crate::cli::args::operator::identity;
 use crate::cli::link::messages::{Laptop, Mirroring, Request};
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::user::user;
 use attempt::{Attempt, End};
 
 /// After this time without an answer, the user sees what ssh has printed.
@@ -32,11 +36,17 @@ const SLOW: Duration = Duration::from_secs(2);
 /// Runs the command line on the box.
 pub(crate) async fn run(target: &Target, call: Call<'_>) -> Result<ExitCode, Failure> {
     let Target { host, repository } = target;
-    let mut clones = Vec::new();
-    if let Some(repository) = repository {
-        clones.push((repository.checkout()?, repository.clone()));
+    let own = repository.as_ref().map(Repository::linked).transpose()?;
+    let known = known_checkouts(host, own.as_ref());
+    let mut clones = Vec::from_iter(own);
+    // The report covers the whole queue, and prints a `git merge` for each repository.
+    if call.profile.covers_all_clones {
+        let own = clones.first().map(|own| main_name(&own.checkout).to_owned());
+        let is_other =
+            |it: &&Linked| it.repository.worktree.is_none() && Some(&it.checkout) != own.as_ref();
+        clones.extend(known.iter().filter(is_other).cloned());
     }
-    let request = request(target, call, &mut clones);
+    let request = request(target, call, &clones, &known);
     if call.shows_queue() {
         failure::say(&format!("queue on {host}"));
     }
@@ -48,7 +58,7 @@ pub(crate) async fn run(target: &Target, call: Call<'_>) -> Result<ExitCode, Fai
     loop {
         let attempt = Attempt::new(request.clone(), call, clones.clone(), deadline, is_repeated)?;
         match attempt.run().await? {
-            End::Lost if call.is_repeatable() => {
+            End::Lost if call.profile.is_repeatable => {
                 failure::say(&format!(
                     "{host} has lost the command, as after a reboot; starting it again"
                 ));
@@ -71,13 +81,15 @@ pub(crate) async fn run(target: &Target, call: Call<'_>) -> Result<ExitCode, Fai
 }
 
 /// Makes a host ready for `init`, and remembers it for the repository.
-pub(crate) fn adopt(
+pub(crate) fn set_up(
     host: &str,
     repository: &Repository,
     may_copy: bool,
     release: Option<&str>,
+    wish: adoption::Wish<'_>,
 ) -> Result<(), Failure> {
     install::provide(host, may_copy, release)?;
+    adoption::settle(host, repository, wish)?;
     repository.remember(Some(host))?;
     failure::say(&format!(
         "commands in this repository now go to {host}; `leasehold init --local` undoes that"
@@ -85,46 +97,57 @@ pub(crate) fn adopt(
     Ok(())
 }
 
-/// Also adds the other clones that the command needs.
-fn request(target: &Target, call: Call<'_>, clones: &mut Vec<(String, Repository)>) -> Request {
+/// One clone or worktree for each checkout that this laptop uses on a host. Where two clones share one, the current one counts.
+fn known_checkouts(host: &str, own: Option<&Linked>) -> Vec<Linked> {
+    let is_own =
+        |it: &Linked| own.is_some_and(|own| own.repository.common_dir == it.repository.common_dir);
+    let mut clones = Vec::from_iter(clones::on_host(host));
+    clones.sort_by_key(|it| !is_own(it));
+    let worktrees = Vec::from_iter(clones.iter().flat_map(Linked::worktrees));
+    let mut names = BTreeSet::new();
+    let all = own.cloned().into_iter().chain(clones).chain(worktrees);
+    all.filter(|it| names.insert(it.checkout.clone())).collect()
+}
+
+/// The box mirrors the `clones`, of which that of the working directory is first. Its advice may name any `known` one.
+fn request(target: &Target, call: Call<'_>, clones: &[Linked], known: &[Linked]) -> Request {
     let Target { host, repository } = target;
-    let checkout = clones.first().map(|(name, _)| name.clone());
-    let mut other_checkouts = Vec::new();
-    // The report covers the whole queue, and prints a `git merge` for each repository.
-    if call.verb() == "report" {
-        for other in clones::on_host(host).filter(|(name, _)| Some(name) != checkout.as_ref()) {
-            if repository.as_ref().is_none_or(|own| own.common_dir != other.1.common_dir) {
-                other_checkouts.push(other.0.clone());
-            }
-            clones.push(other);
-        }
-    }
+    let mut names = clones.iter().map(|clone| clone.checkout.clone());
+    let checkout = if repository.is_some() { names.next() } else { None };
+    let adopter = |it: &Linked| Some((main_name(&it.checkout).into(), it.adopter.clone()?));
+    let branch = |it: &Linked| Some((it.checkout.clone(), it.repository.branch()?));
+    let may_switch = call.conduct().serves || call.has("watch");
     let text = |path: &std::path::Path| path.to_string_lossy().into_owned();
     let place = |fd| fstat(fd).ok().map(|file| (file.st_dev, file.st_ino));
     Request {
         arguments: std::env::args().skip(1).collect(),
         conduct: call.conduct(),
         checkout,
-        other_checkouts,
+        other_checkouts: names.collect(),
+        adopters: clones.iter().filter_map(adopter).collect(),
         subdirectory: repository.iter().map(|it| text(&it.subdirectory)).collect(),
         terminals: [stdin().is_terminal(), stdout().is_terminal(), stderr().is_terminal()],
         is_joined: place(rustix::stdio::stdout()) == place(rustix::stdio::stderr()),
         size: size(),
-        display: if call.starts_worker() { BTreeMap::new() } else { display() },
+        display: if call.profile.starts_worker { BTreeMap::new() } else { display() },
         laptop: Laptop {
             host: host.clone(),
             submitter: identity(),
-            has_input: has_input(),
+            has_input: user().has_input(),
             paths: expectations::paths(call),
             variables: expectations::variables(call),
-            roots: clones.iter().map(|(name, clone)| (name.clone(), text(&clone.root))).collect(),
+            roots: known
+                .iter()
+                .map(|it| (it.checkout.clone(), text(&it.repository.root)))
+                .collect(),
+            branches: known.iter().filter(|_| !may_switch).filter_map(branch).collect(),
             ..Laptop::default()
         },
         venv: repository
             .as_ref()
             .filter(|_| call.conduct().mirror == Mirroring::Checkout)
             .and_then(venv::find),
-        may_install: (call.verb() == "init").then(|| call.has("install")),
+        may_install: (call.profile.loan == Loan::ProjectFile).then(|| call.has("install")),
         unsettled: Vec::new(),
     }
 }

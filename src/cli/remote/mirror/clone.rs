@@ -7,7 +7,7 @@ use std::path::Path;
 use leasehold::domain::describe::quoted;
 use leasehold::internal::{USERS_REFERENCES, clash_by_case};
 
-use super::git::{Git, is_id, set, swap};
+use super::repo::{Repo, is_id, set, swap};
 use super::{AGREED, Change, HEADS, INCOMING, Offer, References, Step, is_ours, short};
 use super::{case, files, objects};
 use crate::cli::args::store::StateOption;
@@ -39,9 +39,10 @@ pub(crate) fn serve(
     mut channel: Channel,
 ) -> io::Result<()> {
     // Rounds run one at a time, or an older offer could overwrite a newer one.
-    let lock = File::create(repository.common_dir.join("leasehold-lock"))?;
-    let _ = lock.lock();
-    let (git, mut offer) = (Git(repository.root.clone()), Offer::default());
+    // Without the file, as on a full disk, the next step fails with an error that reaches the user.
+    let lock = File::create(repository.common_dir.join("leasehold-lock"));
+    let _ = lock.as_ref().map(File::lock);
+    let (git, mut offer) = (Repo(repository.root.clone()), Offer::default());
     let ignores_case = case::is_ignored(&repository.common_dir);
     loop {
         match channel.receive()? {
@@ -74,7 +75,7 @@ pub(crate) fn serve(
                 let offered: Vec<String> = of_path.map(|(_, commit)| commit.clone()).collect();
                 let path = Some(path).filter(|_| !offered.is_empty());
                 let path = path.ok_or(io::ErrorKind::PermissionDenied)?;
-                objects::send(&Git(git.0.join(path)), &mut channel, &offered, &[])?;
+                objects::send(&Repo(git.0.join(path)), &mut channel, &offered, &[])?;
             }
             Step::File(path) if offer.files.contains_key(&path) => {
                 files::send(&git.0.join(path), &mut channel)?;
@@ -89,14 +90,32 @@ pub(crate) fn serve(
     }
 }
 
+/// Forgets what was agreed with a checkout, before the clone adopts another. The branches that came from it would clash with
+/// the new one's, so their names get a prefix. Returns how many there were.
+pub(crate) fn leave_checkout(repository: &Repository, prefix: &str) -> io::Result<usize> {
+    let git = Repo(repository.root.clone());
+    let notes = git.references(&[AGREED, INCOMING])?;
+    let is_agreed = |branch: &str| {
+        let mut agreed = notes.keys().filter_map(|note| note.strip_prefix(AGREED)?.split_once('/'));
+        agreed.any(|(_generation, name)| name == branch)
+    };
+    let mut branches = git.references(&[HEADS])?;
+    branches.retain(|name, _| is_agreed(name));
+    for name in branches.keys().map(|name| short(name)) {
+        git.run(&["branch", "--move", name, &format!("{prefix}/{name}")])?;
+    }
+    git.update(&String::from_iter(notes.keys().map(|note| set(note, None))))?;
+    Ok(branches.len())
+}
+
 /// The references that the box needs. `known` are the user's as the box has them, and `tips` are its other commits.
 fn references(
-    git: &Git,
+    git: &Repo,
     base: Option<&str>,
     known: &References,
     tips: &[String],
 ) -> io::Result<Offer> {
-    let mut offer = Offer { head: git.head(), branch: git.branch(), ..Offer::default() };
+    let mut offer = Offer { head: git.head()?, branch: git.branch()?, ..Offer::default() };
     let resolve = |option, revision: &str| {
         let found = git.ask(&["rev-parse", option, "--verify", "--end-of-options", revision]);
         found.filter(|found| !found.is_empty())
@@ -128,14 +147,14 @@ fn references(
 }
 
 /// The newest commit among the first parents of `tip` that a reference of the user has.
-fn published(git: &Git, tip: &str) -> io::Result<Option<String>> {
+fn published(git: &Repo, tip: &str) -> io::Result<Option<String>> {
     let list = [&["rev-list", "--first-parent", tip, "--not"], &USERS_REFERENCES[..], &["--"]];
     let unpublished = git.run(&list.concat())?.lines().count();
     Ok(git.ask(&["rev-parse", "--quiet", "--verify", &format!("{tip}~{unpublished}")]))
 }
 
 /// The newest of the box's commits that a branch had before each rebase. With them the box tells dropped work from new work.
-fn before_rebases(git: &Git, branch: &str, tips: &[String]) -> io::Result<Vec<String>> {
+fn before_rebases(git: &Repo, branch: &str, tips: &[String]) -> io::Result<Vec<String>> {
     let log = ["log", "--walk-reflogs", "--no-show-signature", "-100", "--format=%H %gs"];
     let log = git.ask(&[&log[..], &[branch, "--"]].concat()).unwrap_or_default();
     let rebases =
@@ -153,7 +172,7 @@ fn before_rebases(git: &Git, branch: &str, tips: &[String]) -> io::Result<Vec<St
 /// Adds what the box needs to check out `HEAD`.
 fn with_checkout(
     mut offer: Offer,
-    git: &Git,
+    git: &Repo,
     subdirectory: &Path,
     inputs: &[String],
 ) -> io::Result<Offer> {
@@ -192,7 +211,7 @@ fn with_checkout(
 /// Adds the submodules that the user has checked out, as a local worktree gets them.
 fn add_submodules(
     found: &mut Vec<(String, String)>,
-    git: &Git,
+    git: &Repo,
     prefix: &str,
     commit: &str,
 ) -> io::Result<()> {
@@ -202,7 +221,7 @@ fn add_submodules(
     for entry in git.list(&["ls-tree", "-r", "-z", commit])? {
         let entry = entry.strip_prefix("160000 commit ").and_then(|rest| rest.split_once('\t'));
         let Some((commit, path)) = entry else { continue };
-        let inner = Git(git.0.join(path));
+        let inner = Repo(git.0.join(path));
         if inner.0.join(".git").exists() && !inner.existing(&[commit.into()])?.is_empty() {
             found.push((format!("{prefix}{path}"), commit.into()));
             add_submodules(found, &inner, &format!("{prefix}{path}/"), commit)?;
@@ -212,7 +231,7 @@ fn add_submodules(
 }
 
 struct Follower<'a> {
-    git: &'a Git,
+    git: &'a Repo,
     generation: &'a str,
     host: &'a str,
     ignores_case: bool,

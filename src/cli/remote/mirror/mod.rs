@@ -1,7 +1,7 @@
 //! Keeps a laptop's clone and its checkout on the box in step.
 //!
 //! The laptop sends its references as an [`Offer`]. The box fetches the missing commits and decides which side's version of each
-//! reference wins (`checkout.rs`), and the laptop applies the result (`clone.rs`). The user's branches are only copied to the box.
+//! reference wins (`checkout.rs`, `round.rs`), and the laptop applies the result (`clone.rs`). The user's branches are only copied to the box.
 //! leasehold's branches are copied in both directions. Both sides record the last synchronized commit, so they can detect a branch
 //! that has moved on both, and leave it alone.
 
@@ -9,9 +9,13 @@ mod branches;
 mod case;
 pub(super) mod checkout;
 pub(super) mod clone;
-mod files;
-mod git;
+pub(crate) mod contents;
+pub(crate) mod files;
+pub(super) mod history;
+mod memory;
 mod objects;
+mod repo;
+mod round;
 
 use std::collections::BTreeMap;
 
@@ -19,7 +23,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cli::uncommitted::Uncommitted;
 
-pub(super) use git::PATH;
+pub(super) use repo::{PATH, is_out_of_space};
 
 /// Commits by the full names of their references.
 type References = BTreeMap<String, String>;
@@ -29,6 +33,24 @@ const HEADS: &str = "refs/heads/";
 const AGREED: &str = "refs/leasehold/agreed/";
 /// On the laptop: the box's version of a branch that could not be moved.
 const INCOMING: &str = "refs/leasehold/incoming/";
+
+/// On the box: the user's references and `HEAD`, as they last came from a laptop.
+const RECEIVED: &str = "refs/leasehold/received/";
+
+/// The references below a prefix, by the rest of their names.
+fn below(prefix: &str, references: &References) -> References {
+    let renamed = |(name, commit): (&String, &String)| {
+        Some((name.strip_prefix(prefix)?.to_owned(), commit.clone()))
+    };
+    references.iter().filter_map(renamed).collect()
+}
+
+/// The user's references as they last came from a laptop.
+fn received(references: &References) -> References {
+    let mut received = below(RECEIVED, references);
+    received.retain(|name, _| name.starts_with("refs/"));
+    received
+}
 
 /// Whether leasehold creates this reference, so that it goes both ways.
 fn is_ours(name: &str) -> bool {

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use super::git::{Git, is_id, lines};
+use super::repo::{Repo, is_id, lines};
 use crate::cli::link::{Channel, Talk};
 use crate::cli::output::failure;
 
@@ -35,12 +35,12 @@ struct Contents {
 }
 
 /// Whether `HEAD` has files of Git LFS.
-pub(super) fn uses_lfs(git: &Git) -> bool {
+pub(super) fn uses_lfs(git: &Repo) -> bool {
     git.ask(&["ls-files", "--", ":(attr:filter=lfs)"]).is_some_and(|files| !files.is_empty())
 }
 
 /// Gets these commits from [`send`].
-pub(super) fn receive(git: &Git, channel: &mut Channel, tips: &[String]) -> io::Result<()> {
+pub(super) fn receive(git: &Repo, channel: &mut Channel, tips: &[String]) -> io::Result<()> {
     let check = ["rev-list", "--objects", "--quiet", "--stdin", "--not", "--all"];
     let is_complete = || git.feed(&check, &lines(tips));
     let mut haves = BTreeSet::from_iter(git.references(&[])?.into_values());
@@ -76,7 +76,7 @@ pub(super) fn receive(git: &Git, channel: &mut Channel, tips: &[String]) -> io::
 
 /// Answers [`receive`], with no other commits than the `offered` ones, the `tags` and their history. Tags go without LFS files.
 pub(super) fn send(
-    git: &Git,
+    git: &Repo,
     channel: &mut Channel,
     offered: &[String],
     tags: &[String],

@@ -8,13 +8,14 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::mpsc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use leasehold::environment::Variables;
 use rustix::process::{Pid, Signal, kill_process_group};
 
-use super::directory;
+use crate::cli::remote::checkouts::box_directory;
 use crate::cli::remote::clones::save;
+use crate::cli::remote::{IN_MULTIPLEXER, mirror};
 
 /// bash, zsh, fish and tcsh all read this line alike.
 const PRINT: &str = r#"/bin/sh -c 'printf "\0leasehold\0"; env -0; printf "leasehold\0"'"#;
@@ -35,22 +36,35 @@ fn is_among(name: &OsStr, prefixes: &[&str]) -> bool {
 /// The variables of an interactive login, since nvm and conda set themselves up only there. Also returns a warning.
 pub(super) fn variables() -> (Variables, Option<String>) {
     let shell = PathBuf::from(std::env::var_os("SHELL").unwrap_or_else(|| "/bin/sh".into()));
-    let interactive = ask(&shell, true);
+    let began = Instant::now();
+    let mut interactive = ask(&shell, true, &[]);
+    // A shell that has ended early may have replaced itself with tmux, which needs a terminal.
+    if interactive.is_none() && began.elapsed() < TIMEOUT {
+        interactive = ask(&shell, true, &IN_MULTIPLEXER);
+    }
     let warning = interactive.is_none().then(|| {
         format!(
-            "the box's {} did not answer as an interactive login within {} s, so tasks may lack its variables; let its startup files start tmux or ask questions only on a terminal",
+            "the box's {} did not answer as an interactive login within {} s, so tasks may lack its variables; let its startup files ask questions or replace the shell only on a terminal",
             shell.display(),
             TIMEOUT.as_secs()
         )
     });
-    let found = interactive.or_else(|| ask(&shell, false));
+    let found = interactive.or_else(|| ask(&shell, false, &[]));
     let mut variables = found.unwrap_or_else(|| std::env::vars_os().collect());
     variables.retain(|name, _| !is_among(name, &DROPPED));
     let locating = variables.iter().filter(|(name, _)| is_among(name, &LOCATING));
     let locating = locating.filter_map(|(name, value)| name.to_str().zip(value.to_str()));
     // Without the file, the next command only takes longer.
     let _ = cache().map(|file| save(&file, &Vec::from_iter(locating)));
+    use_path(&variables);
     (variables, warning)
+}
+
+/// Only the login shell may know where git and git-lfs are.
+fn use_path(variables: &Variables) {
+    if let Some(path) = variables.get(OsStr::new("PATH")) {
+        mirror::PATH.get_or_init(|| path.clone());
+    }
 }
 
 /// Enough of the login's variables to read the queue. A shell can take a second to start, so a recent answer is reused.
@@ -63,15 +77,19 @@ pub(super) fn variables_for_reading() -> (Variables, Option<String>) {
     let Some(locating) = recent.and_then(read) else { return variables() };
     let own = std::env::vars_os().filter(|(name, _)| !is_among(name, &DROPPED));
     let locating = locating.into_iter().map(|(name, value)| (name.into(), value.into()));
-    (own.chain(locating).collect(), None)
+    let variables = own.chain(locating).collect();
+    use_path(&variables);
+    (variables, None)
 }
 
 fn cache() -> Option<PathBuf> {
-    Some(directory().ok()?.join("login"))
+    Some(box_directory().ok()?.join("login"))
 }
 
-fn ask(shell: &Path, is_interactive: bool) -> Option<Variables> {
+/// The shell starts with the `pretended` variables, which are left out of the answer.
+fn ask(shell: &Path, is_interactive: bool, pretended: &[(&str, &str)]) -> Option<Variables> {
     let mut command = Command::new(shell);
+    command.envs(pretended.iter().copied());
     // tcsh takes -l only as its sole option, but every shell knows this convention.
     let name = shell.file_name()?.to_str()?;
     command.arg0(format!("-{name}")).args(is_interactive.then_some("-i"));
@@ -101,5 +119,7 @@ fn ask(shell: &Path, is_interactive: bool) -> Option<Variables> {
         let _ = kill_process_group(Pid::from_child(&child), Signal::KILL);
     }
     std::thread::spawn(move || child.wait());
-    found.ok().filter(|variables| !variables.is_empty())
+    let mut variables = found.ok().filter(|variables| !variables.is_empty())?;
+    variables.retain(|name, _| pretended.iter().all(|(pretended, _)| name != pretended));
+    Some(variables)
 }

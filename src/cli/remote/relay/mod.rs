@@ -4,6 +4,7 @@
 //! later relay resumes or settles the session there.
 
 mod login;
+mod projects;
 mod receipts;
 mod session;
 mod streams;
@@ -13,7 +14,6 @@ use std::io::{self, BufReader, Cursor, Read, Write};
 use std::net::Shutdown;
 use std::os::fd::AsFd;
 use std::os::unix::net::{SocketAddr, UnixListener, UnixStream};
-use std::path::PathBuf;
 use std::thread::spawn;
 
 use base64::Engine;
@@ -22,8 +22,7 @@ use leasehold::domain::build::Build;
 use leasehold::internal::os::{address_without_file, peer_of};
 use rustix::process::{getuid, setsid};
 
-use crate::cli::input::paths::home;
-use crate::cli::link::messages::{Greeting, Hello, MARK, PROTOCOL, digest};
+use crate::cli::link::messages::{Greeting, Hello, MARK, PROTOCOL, REVISION, digest};
 use crate::cli::link::{Link, Talk, pass, read_message, write_message};
 
 /// Serves the laptop on standard input and output.
@@ -38,6 +37,10 @@ pub(crate) fn run() -> io::Result<()> {
     let (id, may_start) = match read_message(&mut input)? {
         Hello::Start(id) => (id, true),
         Hello::Resume(id) => (id, false),
+        Hello::Find(commits) => {
+            greet(&mut output, false)?;
+            return output.answer(&projects::find(&commits));
+        }
         _ => return greet(&mut output, false),
     };
     if let Some(mut session) = visit(&id) {
@@ -64,7 +67,7 @@ fn greet(output: &mut impl Write, has_session: bool) -> io::Result<()> {
     let mut bytes = MARK.to_vec();
     write_message(
         &mut bytes,
-        &Greeting { protocol: PROTOCOL, version, committed_at, has_session },
+        &Greeting { protocol: PROTOCOL, revision: REVISION, version, committed_at, has_session },
     )?;
     output.write_all(&bytes)
 }
@@ -82,10 +85,4 @@ fn address(id: &str) -> io::Result<SocketAddr> {
 fn visit(id: &str) -> Option<UnixStream> {
     let stream = UnixStream::connect_addr(&address(id).ok()?).ok()?;
     (peer_of(&stream).ok()?.user == getuid()).then_some(stream)
-}
-
-/// The box's directory for its laptops. It does not depend on the login shell, which most commands do not start.
-fn directory() -> io::Result<PathBuf> {
-    let home = home("HOME", "").ok_or_else(|| io::Error::other("HOME names no directory"))?;
-    Ok(home.join(".local/share/leasehold"))
 }

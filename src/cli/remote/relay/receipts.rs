@@ -6,13 +6,14 @@ use std::fs;
 use std::io::{self, Read};
 use std::path::PathBuf;
 
-use super::{directory, public_name, visit};
+use super::{public_name, visit};
 use crate::cli::link::Talk;
 use crate::cli::link::messages::{Hello, Receipt};
+use crate::cli::remote::checkouts::box_directory;
 use crate::cli::remote::clones::save;
 
 fn path(id: &str) -> io::Result<PathBuf> {
-    Ok(directory()?.join("receipts").join(public_name(id)))
+    Ok(box_directory()?.join("receipts").join(public_name(id)))
 }
 
 /// Ignores errors, because `cancel` and `prune` must also run on a full disk.

@@ -1,5 +1,6 @@
 //! Runs one command for a laptop: mirrors git, starts the program, and fetches again when it has ended.
 
+mod mirroring;
 mod serving;
 mod visitors;
 
@@ -9,7 +10,6 @@ use std::fs::{self, File};
 use std::io;
 use std::os::unix::net::UnixListener;
 use std::os::unix::process::ExitStatusExt;
-use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -20,17 +20,16 @@ use leasehold::environment::Variables;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::streams::{self, Streams};
-use super::{directory, login, public_name, receipts};
+use super::{login, public_name, receipts};
 use crate::cli::input::paths::home;
-use crate::cli::link::forwarded::{Forwarded, VARIABLE};
+use crate::cli::link::forwarded::{CheckoutState, Forwarded, VARIABLE};
 use crate::cli::link::messages::{
     Ask, Conduct, Interrupt, Mirroring, Order, Progress, Receipt, Request,
 };
-use crate::cli::link::{Channel, Link, Talk};
-use crate::cli::remote::clones::save;
-use crate::cli::remote::mirror;
-use crate::cli::remote::mirror::checkout::{Checkout, Mirrored};
-use crate::cli::remote::venv::Installer;
+use crate::cli::link::{Channel, Link, Talk, is_from_other_side};
+use crate::cli::remote::checkouts;
+use crate::cli::remote::mirror::checkout::Checkout;
+use crate::cli::remote::mirror::is_out_of_space;
 
 /// How long a session is kept after the last frame from its laptop: usually, and for a command that waits for tasks.
 const PATIENCE: [Duration; 2] = [Duration::from_secs(600), Duration::from_secs(4 * 86400)];
@@ -47,6 +46,8 @@ struct Session {
     state: Mutex<State>,
     /// The checkout, and when it was last mirrored.
     checkout: Mutex<Option<(Checkout, Instant)>>,
+    /// Those of the login shell.
+    variables: OnceLock<Variables>,
     has_exited: AtomicBool,
 }
 
@@ -64,10 +65,6 @@ struct State {
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-fn checkout_path(name: &str) -> io::Result<PathBuf> {
-    Ok(directory()?.join("checkouts").join(name))
 }
 
 pub(super) fn run(id: String, link: Link, listener: UnixListener) -> io::Result<()> {
@@ -97,13 +94,14 @@ pub(super) fn run(id: String, link: Link, listener: UnixListener) -> io::Result<
             control: Mutex::new(control.clone()),
             state: Mutex::default(),
             checkout: Mutex::default(),
+            variables: OnceLock::new(),
             has_exited: AtomicBool::new(false),
         })
     }));
     let obeying = Arc::clone(&session);
     spawn(move || obeying.obey(control));
     if let Err(error) = session.carry_out() {
-        session.report(&Progress::Refused(error.to_string()));
+        session.report(&Progress::Refused(session.in_words(&error)));
     }
     // The laptop may still lack the outcome. `abandon` ends this process.
     loop {
@@ -148,6 +146,22 @@ impl Session {
         let _ = locked(&self.control).send(progress);
     }
 
+    /// Words an error with the machine on which it has happened.
+    fn in_words(&self, error: &io::Error) -> String {
+        if error.get_ref().is_some_and(|inner| inner.is::<mirroring::Obstacles>()) {
+            error.to_string()
+        } else if is_from_other_side(error) {
+            format!("on this machine, {error}")
+        } else if is_out_of_space(error) {
+            let host = &self.request.laptop.host;
+            format!(
+                "the disk of {host} is full ({error}); `leasehold prune --checkouts` and `leasehold prune` free space there"
+            )
+        } else {
+            format!("on {}, {error}", self.request.laptop.host)
+        }
+    }
+
     fn warn(&self, warnings: impl IntoIterator<Item = String>) {
         for warning in warnings {
             if self.state().warnings.insert(warning.clone()) {
@@ -189,14 +203,14 @@ impl Session {
         let receipts = unsettled.iter().map(|id| receipts::settle(id)).collect();
         let (mut variables, warning) =
             if conduct.needs_login { login::variables() } else { login::variables_for_reading() };
-        let _ = variables.get(OsStr::new("PATH")).map(|path| mirror::PATH.set(path.clone()));
+        self.variables.get_or_init(|| variables.clone());
         self.warn(warning);
-        let mirrored = self.prepare()?;
-        self.follow_venv(&mut variables)?;
+        let checkout = self.prepare()?;
+        self.activate_venv(&mut variables)?;
         if conduct.changes || !unsettled.is_empty() {
             self.open(&Ask::Start(receipts))?.result::<()>()?;
         }
-        let mut command = self.command(variables, mirrored)?;
+        let mut command = self.command(variables, checkout)?;
         let Streams { terminal, input, outputs } = Streams::attach(&mut command, &self.request)?;
         let mut child = self.start(command, terminal)?;
         let senders = outputs.into_iter().zip([Ask::Output, Ask::Errors]).map(|(output, ask)| {
@@ -224,100 +238,17 @@ impl Session {
         drop(state);
         let code = status.code().or(status.signal().map(|signal| 128 + signal));
         self.report(&Progress::Ended(code.unwrap_or(1) as u8));
-        let is_quiet = early.is_some_and(|(has_news, at)| !has_news && at.elapsed() < QUICK);
+        let is_quiet = early
+            .is_some_and(|(has_news, at)| matches!(has_news, Ok(false)) && at.elapsed() < QUICK);
         let fetched = if is_quiet { Ok(()) } else { self.send_news() };
-        self.report(&Progress::Fetched(fetched.map_err(|error| error.to_string())));
+        self.report(&Progress::Fetched(fetched.map_err(|error| self.in_words(&error))));
         Ok(())
     }
 
-    /// Mirrors git before the command.
-    fn prepare(&self) -> io::Result<Mirrored> {
-        let Request { conduct, checkout, other_checkouts, laptop, .. } = &self.request;
-        let open =
-            |name: &str| checkout_path("").map(|all| Checkout::new(&all, name, &laptop.host));
-        for name in other_checkouts {
-            let other = open(name)?;
-            if other.exists() {
-                let round = other.mirror(self.open(&Ask::Mirror(name.clone()))?, false);
-                self.warn(
-                    round.map_or_else(|error| vec![format!("{name}: {error}")], |it| it.warnings),
-                );
-            }
-        }
-        *locked(&self.checkout) =
-            checkout.as_deref().map(open).transpose()?.zip(Some(Instant::now()));
-        if conduct.mirror == Mirroring::Nothing {
-            return Ok(Mirrored::default());
-        }
-        let mut mirrored = self.mirror(conduct.mirror == Mirroring::Checkout)?;
-        if conduct.mirror == Mirroring::Checkout
-            && !conduct.serves
-            && !mirrored.obstacles.is_empty()
-        {
-            return Err(io::Error::other(mirrored.obstacles.join("; ")));
-        }
-        self.warn(mirrored.obstacles.drain(..));
-        Ok(mirrored)
-    }
-
-    fn mirror(&self, has_head: bool) -> io::Result<Mirrored> {
-        let mut checkout = locked(&self.checkout);
-        let Some(((checkout, at), name)) = checkout.as_mut().zip(self.request.checkout.clone())
-        else {
-            return Ok(Mirrored::default());
-        };
-        let mut mirrored = checkout.mirror(self.open(&Ask::Mirror(name))?, has_head)?;
-        *at = Instant::now();
-        self.warn(mirrored.warnings.drain(..));
-        Ok(mirrored)
-    }
-
-    fn has_news(&self) -> bool {
-        locked(&self.checkout).as_ref().is_some_and(|(checkout, _)| checkout.has_news())
-    }
-
-    /// Sends the laptop the branches that have changed since the last round, so that the user can merge what the command has shown.
-    fn send_news(&self) -> io::Result<()> {
-        if self.has_news() { self.mirror(false).map(drop) } else { Ok(()) }
-    }
-
-    fn follow_venv(&self, variables: &mut Variables) -> io::Result<()> {
-        let Request { venv, checkout, may_install, terminals, laptop, .. } = &self.request;
-        let (Some(venv), Some(name), host) = (venv, checkout, &laptop.host) else { return Ok(()) };
-        let venvs = directory()?.join("venvs");
-        let consent = venvs.join(format!("{}-allowed", name.split('.').next().unwrap_or(name)));
-        let agrees = |what: &str| {
-            if consent.exists() {
-                return true;
-            }
-            let question =
-                Ask::Confirm(format!("Install {what}, and later ones, from its package index?"));
-            let confirms = || self.open(&question).and_then(|mut it| it.result()).unwrap_or(false);
-            let agrees = may_install.is_some_and(|may| may || terminals[0] && confirms());
-            let advice = format!(
-                "`leasehold init --remote {host} --install` installs {what}, where tasks may need them"
-            );
-            match agrees {
-                true => drop(save(&consent, &true)),
-                false => self.warn([advice]),
-            }
-            agrees
-        };
-        let root = checkout_path(name)?.canonicalize()?;
-        let say = |note| self.report(&Progress::Note(note));
-        let installer =
-            Installer { root: &root, host, outside: venvs.join(name), agrees: &agrees, say: &say };
-        if *may_install == Some(true) {
-            installer.forget(venv);
-        }
-        installer.follow(venv, variables);
-        Ok(())
-    }
-
-    fn command(&self, mut variables: Variables, mirrored: Mirrored) -> io::Result<Command> {
+    fn command(&self, mut variables: Variables, state: CheckoutState) -> io::Result<Command> {
         let Request { arguments, checkout, subdirectory, display, laptop, conduct, .. } =
             &self.request;
-        let root = checkout.as_deref().map(checkout_path).transpose()?;
+        let root = checkout.as_deref().map(checkouts::path).transpose()?;
         let root = root.and_then(|root| root.canonicalize().ok());
         let mut place = root.as_ref().map(|root| root.join(subdirectory));
         if conduct.mirror == Mirroring::Checkout {
@@ -332,18 +263,15 @@ impl Session {
             variables.extend(value.iter().map(|value| (name.into(), value.into())));
             replaced.insert(name.clone(), old.and_then(|old| old.into_string().ok()));
         }
-        let (mut laptop, left_branch) = (laptop.clone(), mirrored.left_branch);
-        laptop.has_uncommitted = mirrored.has_uncommitted;
-        laptop.uncommitted = mirrored.uncommitted;
-        laptop.approved = mirrored.approved;
         let forwarded = Forwarded {
-            laptop,
+            laptop: laptop.clone(),
             root: root.unwrap_or_else(|| place.clone()),
+            subdirectory: subdirectory.into(),
             relay: std::process::id(),
             socket: public_name(&self.id),
             replaced,
             submits: conduct.changes && conduct.mirror == Mirroring::Checkout,
-            left_branch,
+            checkout: Mutex::new(state),
         };
         let mut command = Command::new(std::env::current_exe()?);
         command.args(arguments).current_dir(place).env_clear().envs(variables);

@@ -16,12 +16,12 @@ use crate::cli::link::{Channel, Talk, pass};
 const MAX_STALENESS: Duration = Duration::from_secs(5);
 
 impl Session {
-    /// Passes on standard input and the browser's connections. Each request may queue a task, so git is mirrored before it.
+    /// Passes on standard input and the browser's connections. Before a change, the command itself asks for the laptop's code.
     pub(super) fn serve(self: &Arc<Session>, input: Option<File>) {
         let session = Arc::clone(self);
         spawn(move || {
             let (mut from, mut to) = (session.open(&Ask::Input).ok()?, input?);
-            session.pass_requests(&mut from, &mut to, |bytes| bytes.contains(&b'{')).ok()
+            session.pass_requests(&mut from, &mut to).ok()
         });
         let session = Arc::clone(self);
         spawn(move || {
@@ -33,7 +33,7 @@ impl Session {
         let session = Arc::clone(self);
         spawn(move || {
             while !session.has_exited.load(Ordering::SeqCst) {
-                session.warn(session.send_news().err().map(|error| error.to_string()));
+                session.warn(session.send_news().err().map(|error| session.in_words(&error)));
                 sleep(Duration::from_secs(1));
             }
         });
@@ -47,34 +47,19 @@ impl Session {
             let _ = pass(answers, to_laptop.clone());
             to_laptop.finish();
         });
-        let passed = self.pass_requests(&mut channel, &mut server, |it| it.starts_with(b"POST "));
+        let passed = self.pass_requests(&mut channel, &mut server);
         server.shutdown(if passed.is_ok() { Shutdown::Write } else { Shutdown::Both })
     }
 
-    fn pass_requests(
-        &self,
-        from: &mut Channel,
-        to: &mut impl Write,
-        may_submit: fn(&[u8]) -> bool,
-    ) -> io::Result<()> {
+    fn pass_requests(&self, from: &mut Channel, to: &mut impl Write) -> io::Result<()> {
         let mut buffer = vec![0; 64 << 10];
         while let count @ 1.. = from.read(&mut buffer)? {
-            let is_stale = || {
-                locked(&self.checkout).as_ref().is_some_and(|(_, at)| at.elapsed() > MAX_STALENESS)
-            };
-            match may_submit(&buffer[..count]) {
-                true => self.refresh(true),
-                false if is_stale() => self.refresh(false),
-                false => {}
+            let mirrored_at = locked(&self.checkout).as_ref().map(|(_, at)| *at);
+            if mirrored_at.is_some_and(|at| at.elapsed() > MAX_STALENESS) {
+                self.warn(self.look().err().map(|error| self.in_words(&error)));
             }
             to.write_all(&buffer[..count])?;
         }
         Ok(())
-    }
-
-    fn refresh(&self, has_head: bool) {
-        self.warn(
-            self.mirror(has_head).map_or_else(|error| vec![error.to_string()], |it| it.obstacles),
-        );
     }
 }

@@ -36,6 +36,10 @@ pub(super) fn receive(
         (Hello::Ask(ask), Some(session)) if session.state().child == Some(peer.process) => {
             session.pass_on(&ask, visitor)?;
         }
+        (Hello::Refresh(refresh), Some(session)) if session.state().child == Some(peer.process) => {
+            let state = session.refresh(refresh);
+            visitor.answer(&state.map_err(|error| io::Error::other(session.in_words(&error))))?;
+        }
         _ => {}
     }
     Ok(())

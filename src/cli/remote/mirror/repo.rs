@@ -1,14 +1,14 @@
-//! Runs git for the mirror, on either machine.
+//! The questions that the mirror asks of a repository, on either machine.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
-use std::io::{self, Seek, Write};
+use std::io::{self, Seek};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 
-use leasehold::internal::git_command;
+use leasehold::internal::Git;
 
 use super::References;
 use crate::cli::link::messages::random_id;
@@ -17,27 +17,25 @@ use crate::cli::link::messages::random_id;
 pub(crate) static PATH: OnceLock<OsString> = OnceLock::new();
 
 #[derive(Debug, Clone)]
-pub(super) struct Git(pub PathBuf);
+pub(super) struct Repo(pub PathBuf);
 
-impl Git {
-    pub fn command(&self, args: &[&str]) -> io::Result<Command> {
-        let mut command = git_command(&self.0, PATH.get().map(OsString::as_os_str))?;
-        command.args(args);
-        Ok(command)
+impl Repo {
+    fn git(&self) -> Git {
+        PATH.get().into_iter().fold(Git::at(&self.0), |git, path| git.variable("PATH", path))
     }
 
     /// Returns the standard output without its last line break.
     pub fn run(&self, args: &[&str]) -> io::Result<String> {
-        finish(args[0], &mut self.command(args)?, "")
+        Ok(self.git().text(args)?)
     }
 
-    /// As [`Git::run`], for a question to which a failure means no.
+    /// As [`Repo::run`], for a question to which a failure means no.
     pub fn ask(&self, args: &[&str]) -> Option<String> {
         self.run(args).ok()
     }
 
     pub fn feed(&self, args: &[&str], input: &str) -> io::Result<String> {
-        finish(args[0], &mut self.command(args)?, input)
+        Ok(self.git().feed(args, input)?)
     }
 
     /// The entries of an output of `-z`.
@@ -63,22 +61,33 @@ impl Git {
         Ok(used.map(|(name, path)| (name.into(), path.into())).collect())
     }
 
-    pub fn head(&self) -> Option<String> {
-        self.ask(&["rev-parse", "--quiet", "--verify", "HEAD"])
+    pub fn head(&self) -> io::Result<Option<String>> {
+        self.resolve("HEAD")
     }
 
-    pub fn branch(&self) -> Option<String> {
-        self.ask(&["symbolic-ref", "--quiet", "HEAD"])
+    pub fn resolve(&self, revision: &str) -> io::Result<Option<String>> {
+        Ok(self.git().resolve(revision)?)
     }
 
+    pub fn branch(&self) -> io::Result<Option<String>> {
+        self.target_of("HEAD")
+    }
+
+    /// The reference that a symbolic one leads to.
+    pub fn target_of(&self, name: &str) -> io::Result<Option<String>> {
+        let target = self.git().optional(["symbolic-ref", "--quiet", name])?;
+        Ok(target.map(|target| String::from_utf8_lossy(&target).trim_end().into()))
+    }
+
+    /// False also if the repository lacks one of the commits.
     pub fn is_ancestor(&self, commit: &str, descendant: &str) -> bool {
         self.ask(&["merge-base", "--is-ancestor", commit, descendant]).is_some()
     }
 
     /// Those of the objects that the repository has.
     pub fn existing(&self, ids: &[String]) -> io::Result<Vec<String>> {
-        let mut command = self.command(&["cat-file", "--batch-check=%(objectname)"])?;
-        let listed = finish("cat-file", command.env("GIT_NO_LAZY_FETCH", "1"), &lines(ids))?;
+        let git = self.git().variable("GIT_NO_LAZY_FETCH", "1");
+        let listed = git.feed(&["cat-file", "--batch-check=%(objectname)"], &lines(ids))?;
         Ok(listed.lines().filter(|line| is_id(line)).map(Into::into).collect())
     }
 
@@ -94,53 +103,46 @@ impl Git {
 
     /// A path in the git directory.
     pub fn path(&self, name: &str) -> io::Result<PathBuf> {
-        let directory = self.run(&["rev-parse", "--path-format=absolute", "--git-common-dir"])?;
-        Ok(Path::new(&directory).join(name))
+        Ok(self.git().common_dir()?.join(name))
     }
 
     /// A file without a name. It is on the repository's disk, since `/tmp` may be too small for a pack.
     pub fn scratch(&self) -> io::Result<File> {
-        let path = self.path(&format!("leasehold-{}", random_id()?))?;
-        let file = File::options().read(true).write(true).create_new(true).open(&path)?;
-        fs::remove_file(path).map(|()| file)
+        scratch_in(&self.path("")?)
     }
 
     /// Runs a command that reads a file from its beginning.
     pub fn read_file(&self, args: &[&str], mut file: File) -> io::Result<String> {
         file.rewind()?;
-        finish(args[0], self.command(args)?.stdin(file), "")
+        Ok(self.git().reading(file).text(args)?)
     }
 
-    /// Runs a command, and returns its output as a file.
+    /// Runs a command, and returns its output as a file. Results must leave a full disk too, so it then tries others.
     pub fn write_file(&self, args: &[&str], input: &str) -> io::Result<File> {
-        let mut file = self.scratch()?;
-        finish(args[0], self.command(args)?.stdout(file.try_clone()?), input)?;
-        file.rewind().map(|()| file)
+        let write_in = |directory: &Path| {
+            let mut file = scratch_in(directory)?;
+            self.git().printing_to(file.try_clone()?).feed(args, input)?;
+            file.rewind().map(|()| file)
+        };
+        write_in(&self.path("")?).or_else(|error| {
+            if !is_out_of_space(&error) {
+                return Err(error);
+            }
+            let elsewhere = write_in(&std::env::temp_dir());
+            elsewhere.or_else(|_| write_in("/dev/shm".as_ref())).or(Err(error))
+        })
     }
 }
 
-fn finish(verb: &str, command: &mut Command, input: &str) -> io::Result<String> {
-    if !input.is_empty() {
-        command.stdin(Stdio::piped());
-    }
-    let mut child = command.spawn().map_err(|error| match error.kind() {
-        io::ErrorKind::NotFound => io::Error::other("git is not installed, or not in PATH"),
-        _ => error,
-    })?;
-    let pipe = child.stdin.take();
-    let output = std::thread::scope(|scope| {
-        if let Some(mut pipe) = pipe {
-            scope.spawn(move || pipe.write_all(input.as_bytes()));
-        }
-        child.wait_with_output()
-    })?;
-    if !output.status.success() {
-        let errors = String::from_utf8_lossy(&output.stderr);
-        let errors = Vec::from_iter(errors.lines().map(str::trim).take(4)).join(" ");
-        return Err(io::Error::other(format!("git {verb}: {errors}")));
-    }
-    let text = String::from_utf8_lossy(&output.stdout);
-    Ok(text.strip_suffix('\n').unwrap_or(&text).into())
+fn scratch_in(directory: &Path) -> io::Result<File> {
+    let path = directory.join(format!("leasehold-{}", random_id()?));
+    let mut options = File::options();
+    let file = options.read(true).write(true).create_new(true).mode(0o600).open(&path)?;
+    fs::remove_file(path).map(|()| file)
+}
+
+pub(crate) fn is_out_of_space(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
 }
 
 /// Whether this is the id of an object, and so can be neither an option nor a path.
