@@ -12,6 +12,20 @@ use leasehold::process::slot::Slot;
 
 use crate::cli::args::store::StateOption;
 use crate::cli::output::failure::{self, Failure};
+use crate::cli::user::user;
+
+/// The advice for a full disk on a box.
+pub(crate) const REMEDY: &str =
+    "`leasehold prune --checkouts` and `leasehold prune` free space there";
+
+/// On a box with a full disk, says so. That is the likely cause of any failure, and the user cannot see it from the laptop.
+pub(crate) fn mention_on_box() {
+    if let Some(host) = user().box_host()
+        && StateOption::default().directory().is_ok_and(|it| reserve::is_disk_full(&it))
+    {
+        failure::say(&format!("the disk of {host} is full; {REMEDY}"));
+    }
+}
 
 /// A state directory on a full disk. Its reserve is released until this is dropped.
 pub(crate) struct FullDisk {

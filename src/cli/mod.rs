@@ -186,13 +186,17 @@ pub(crate) fn main() -> ExitCode {
         let code = runtime.block_on(run(&cli));
         // A store that does not answer must not hold up the end.
         runtime.shutdown_background();
-        Ok(code.unwrap_or_else(|failure| {
+        let code = code.unwrap_or_else(|failure| {
             let code = failure.report();
             if !IS_CLIENT && !matches!(cli.verb, Some(Verb::StudioBridge(_))) {
                 studio::name_stranded_runs(&cli.store);
             }
             code
-        }))
+        });
+        if code != ExitCode::SUCCESS {
+            full_disk::mention_on_box();
+        }
+        Ok(code)
     };
     run().unwrap_or_else(Failure::report)
 }

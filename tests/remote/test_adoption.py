@@ -76,10 +76,15 @@ class AdoptionTest(RemoteTest):
         self.assertEqual(len(checkouts()), 2)
         [pull] = [line for line in second("leasehold report").stdout.splitlines() if "git pull" in line]
         self.assertNotIn("git -C", pull)
+        for preview in "todo --dry-run", "add --name todo --append --dry-run --each n=1..2 true {n}":
+            self.assertIn("another clone", second(f"leasehold {preview}").stderr)
         warning = second("leasehold todo --wait").stderr
         self.assertEqual(paid_runs(), ["one", "one"])
 
-        follow_advice(warning[warning.index("another clone") :], before=SECOND)
+        adoption = follow_advice(warning[warning.index("another clone") :], before=SECOND)
+        follow_advice(adoption.stdout[adoption.stdout.index("earlier tasks") :], before=SECOND)
+        self.assertEqual(len(checkouts()), 1)
+        self.assertNotIn("git pull", second("leasehold report").stdout)
         self.assertNotIn("warning", second("leasehold report").stderr)
         self.assertEqual(second(f"git rev-parse {MERGED}").stdout.strip(), tip(MERGED))
         second("leasehold todo --wait")

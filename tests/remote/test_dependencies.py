@@ -56,11 +56,14 @@ class DependencyTest(RemoteTest):
         BOX.run("mkdir served && mv index/* served")
         team.spawn(*BOX.command("python3 -m http.server -b 127.0.0.1 -d served 8000"), log=team.ROOT / "http.log")
         team.until(lambda: BOX.output("ss -Hltn sport = 8000"))
-        origins = {"linked": "http://127.0.0.1:8000/linked-1-py3-none-any.whl", "own": "file:///home/alice/own"}
+        origins = {name: f"http://127.0.0.1:8000/{name}-1-py3-none-any.whl" for name in ("linked", "gone")}
+        origins["own"] = "file:///home/alice/own"
         for name, url in origins.items():
             record = f"app/.venv/lib/python3/site-packages/{name}-1.dist-info/direct_url.json"
             LAPTOP.write(record, json.dumps({"url": url}))
-        self.assertIn("box lacks own,", leasehold("init", "--no-try", "--install").stderr)
+        warnings = leasehold("init", "--no-try", "--install").stderr
+        self.assertIn("box lacks own,", warnings)
+        self.assertRegex(warnings, "cannot install gone @ .*404")
         self.assertEqual(output("python -c 'import linked'", env=ACTIVE), "linked\n")
 
     def test_an_unanswered_question_blocks_no_other_command(self):

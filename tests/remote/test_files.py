@@ -55,6 +55,21 @@ class FetchTest(RemoteTest):
         leasehold("fetch", "--path", "out", "--force")
         self.assertEqual(((APP / "out/b").read_text(), (APP / "other").exists()), ("2\n", False))
 
+    def test_a_committed_file_is_overwritten_unless_both_sides_have_changed_it(self):
+        commit("summary.csv", "loss\n")
+        output("echo 1 | tee -a summary.csv notes.txt")
+        commit("notes.txt", "mine\n")
+        self.assertEqual(leasehold("fetch", code=1).stdout.split(), ["summary.csv"])
+        self.assertEqual(LAPTOP.output("cat summary.csv notes.txt").split(), ["loss", "1", "mine"])
+
+    def test_a_task_does_not_get_the_files_of_a_later_one(self):
+        for name in "first", "second":
+            leasehold("add", "--name", name, "--wait", f"echo {name} | tee {name} model")
+        fetch = leasehold("fetch", "first")
+        self.assertEqual(fetch.stdout.split(), ["first"])
+        self.assertIn("model, second", fetch.stderr)
+        leasehold("fetch", "first", "--path", "model", code=1)
+
     def test_each_row_with_a_worktree_gets_a_directory(self):
         commit(".gitignore", "*.pt\n")
         line = "head -c {n}M /dev/urandom | tee ~/copy-{n} >model.pt"
@@ -68,6 +83,8 @@ class PruneTest(RemoteTest):
     def test_only_checkouts_that_hold_nothing_go_unless_they_are_named(self):
         clone("cached", "leasehold add --wait 'mkdir __pycache__ && touch __pycache__/a.pyc'")
         clone("taken", f"leasehold add --merge --wait 'touch a' && git merge --squash {MERGED} && git commit -m a && leasehold report")
+        forgotten = "leasehold add --worktree --wait --name r 'touch r' && leasehold remove r"
+        clone("squashed", f"{forgotten} && git merge --squash leasehold/r && git commit -m r && leasehold report")
         clone("untaken", "leasehold add --worktree --wait --name gone 'touch b' && leasehold remove gone")
         clone("files", "leasehold add --wait 'touch model.pt'")
         clone("busy", "leasehold add --after 1h true")
@@ -86,6 +103,16 @@ class PruneTest(RemoteTest):
         # A clone whose checkout is gone gets a new one.
         for name in "side", "untaken":
             self.assertEqual(LAPTOP.output(f"cd ~/{name} && leasehold add -f cat notes.txt"), "first")
+
+    def test_a_commit_on_the_box_concerns_only_its_own_clone_and_until_that_has_it(self):
+        clone("other")
+        BOX.run(f"git -C {CHECKOUTS}/other-* -c user.name=Bob -c user.email=bob@box commit --allow-empty -m box")
+        LAPTOP.run("git -C ~/other commit --allow-empty -m laptop")
+        self.assertNotIn("warning", leasehold("report").stderr)
+        self.assertIn("commits of its own", leasehold(*PRUNE).stdout)
+        LAPTOP.run("cd ~/other && git reset --hard leasehold/incoming/main && leasehold report")
+        leasehold(*PRUNE)
+        self.assertEqual(remaining(), ["app"])
 
     def test_a_plain_prune_only_mentions_them(self):
         clone("old")
@@ -111,6 +138,7 @@ class FullDiskTest(RemoteTest):
         leasehold("add", "--merge", "--name", "night", "--after", "2s", "touch result")
         finish("night")
         BOX.run("cat /dev/zero >.local/small/filler", code=1)
+        self.assertIn("disk of box is full", leasehold("add", "true", code=1).stderr)
         commit("morning", noise(100_000))
         self.assertIn("night", leasehold("report").stdout)
         self.assertEqual(tip(MERGED), BOX.output(f"git -C {CHECKOUTS}/app-* rev-parse {MERGED}"))

@@ -99,13 +99,13 @@ class BaseTest(RemoteTest):
             self.assertIn(file, in_checkout("git stash show --include-untracked"))
             self.assertEqual(output("--worktree", f"cat {file}"), "on the laptop\n")
 
-    def test_the_advice_brings_a_change_on_the_box_to_the_laptop(self):
-        commit("list", "1\n2\n3\n4\n")
-        output("sed -i s/1/box/ list")
-        commit("list", "1\n2\n3\nlaptop\n")
-        for _ in "commit it there", "merge it here":
-            follow_advice(leasehold("add", "true", code=1).stderr)
-        self.assertEqual(output("cat list"), "box\n2\n3\nlaptop\n")
+    def test_the_advice_brings_the_rest_of_committed_results_to_the_laptop(self):
+        output("echo 1 >results")
+        LAPTOP.run("leasehold fetch && git add results && git commit -m part")
+        in_checkout("echo 2 >>results")
+        follow_advice(leasehold("add", "true", code=1).stderr)
+        git("commit", "-a", "-m", "all")
+        self.assertEqual(output("cat results"), "1\n2\n")
 
     def test_results_that_were_copied_and_committed_are_no_obstacle(self):
         commit(".gitignore", "*.log\n")

@@ -78,6 +78,17 @@ class RunningTest(RemoteTest):
         leasehold("report")
         self.assertEqual(in_checkout("git rev-parse HEAD && git branch --show-current").split(), [tip("idea"), "idea"])
 
+    def test_a_sweep_outlives_its_branch(self):
+        git("switch", "-c", "idea")
+        first = start_sweep()
+        for change in "git branch -m renamed", "git switch main && git branch -D renamed":
+            for look in "show sweep", "add --worktree true":
+                LAPTOP.run(f"{change} && leasehold {look}")
+                self.assertEqual(in_checkout("git rev-parse HEAD && git status --porcelain"), first)
+                change = "true"
+        self.assertEqual(codes(), ["old"] * 3)
+        self.assertEqual(output("git rev-parse HEAD").strip(), tip("main"))
+
     def test_a_worktree_gets_the_new_program_project_file_and_base(self):
         start_sweep()
         LAPTOP.write("app/new/run.sh", "#!/bin/sh\ngit rev-parse HEAD\n", 0o755)

@@ -1,14 +1,16 @@
 //! `leasehold fetch`.
 
 use std::io;
+use std::ops::RangeInclusive;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path, PathBuf};
 
 use leasehold::Queue;
 use leasehold::client::Found;
+use leasehold::domain::describe::quoted;
 use leasehold::domain::notation::size_in_words;
 use leasehold::domain::words::plural;
-use leasehold::internal::listed_names;
+use leasehold::internal::{abridged, listed_names};
 use leasehold::store::Run;
 
 use crate::cli::args::store::StoreOption;
@@ -19,7 +21,7 @@ use crate::cli::link::messages::Ask;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::remote::checkouts::{self, main_name};
-use crate::cli::remote::mirror::contents::Contents;
+use crate::cli::remote::mirror::contents::{Contents, committed_versions};
 use crate::cli::remote::outputs::{self, Fate, Output};
 use crate::cli::user::User;
 use crate::view::harmless::harmless;
@@ -30,14 +32,15 @@ Examples:
   leasehold fetch sweep --path results --dry-run
   leasehold fetch                      all that is new in the box's checkout";
 
-/// The times of files may be coarser than those of tasks.
+/// The times of files may be rounded down.
 const CLOCK_SLACK: f64 = 1.0;
 
 /// Copy output files from the box into this clone
 ///
 /// It copies the files that are new or changed in the box's checkout, ignored ones too, and prints their paths. With TASK it takes
-/// only those written since that was queued. Of a task with a worktree it takes the files that are not on its branch, and each
-/// such row of a batch gets a directory with its name. Caches, virtual environments and symbolic links stay on the box.
+/// only those written after that was queued and before it ended. Of a task with a worktree it takes the files that are not on its
+/// branch, and each such row of a batch gets a directory with its name. Caches, virtual environments and symbolic links stay on
+/// the box.
 ///
 /// A file that you have changed is not overwritten, and the command then exits with 1.
 #[derive(Debug, clap::Args)]
@@ -58,10 +61,21 @@ pub(crate) struct Fetch {
 
 /// A directory with output files.
 enum Source {
-    /// The files of this checkout that were written since a time, in Unix seconds.
-    Checkout { name: String, since: f64 },
+    /// The files of this checkout that were last written in a period of Unix seconds.
+    Checkout { name: String, period: RangeInclusive<f64> },
     /// The files of a task's worktree, which go to `directory` in the clone.
     Worktree { path: PathBuf, directory: PathBuf },
+}
+
+/// The output files of a [`Source`]. Their paths start at `root`.
+#[derive(Default)]
+struct Files {
+    root: PathBuf,
+    /// Their place in the clone.
+    directory: PathBuf,
+    paths: Vec<PathBuf>,
+    /// Those that were written after its period.
+    later: Vec<PathBuf>,
 }
 
 impl Fetch {
@@ -73,15 +87,22 @@ impl Fetch {
         };
         let host = &this.laptop.host;
         let own = checkouts::containing(&this.root)?.ok_or_else(|| {
-            Failure::Refused(format!("run this in a repository that has queued tasks on {host}"))
+            Failure::Refused(format!(
+                "{host} has no checkout of this directory, and so no files for it"
+            ))
         })?;
         let sources = match &self.task {
             Some(word) => sources_of(&store.read()?, word, &own).await?,
-            None => vec![Source::Checkout { name: own, since: f64::NEG_INFINITY }],
+            None => vec![Source::Checkout { name: own, period: f64::MIN..=f64::MAX }],
         };
         let outputs = self.chosen(this, &sources)?;
         if outputs.is_empty() {
-            return Err(Failure::NothingToDo(format!("{host} has no such files to copy")));
+            return Err(match self.paths.first() {
+                Some(path) => {
+                    Failure::Refused(format!("{host} has no output at {}", path.display()))
+                }
+                None => Failure::NothingToDo(format!("{host} has no output files to copy")),
+            });
         }
         let fates = outputs::send(&outputs, self.dry_run, &mut this.begin(Ask::Fetch)?);
         let fates = fates.map_err(|error| {
@@ -98,15 +119,25 @@ impl Fetch {
         }
         let mut outputs = Vec::new();
         for source in sources {
-            let (root, directory, files) = source.files()?;
-            for file in files {
-                let path = directory.join(&file);
-                let is_below = |it: &PathBuf| file.starts_with(it) || path.starts_with(it);
-                if !wanted.is_empty() && !wanted.iter().any(is_below) {
-                    continue;
-                }
-                match path.into_os_string().into_string() {
-                    Ok(path) => outputs.push(Output { source: root.join(file), path }),
+            let Files { root, directory, mut paths, mut later } = source.files()?;
+            let is_wanted = |file: &PathBuf| {
+                let is_below =
+                    |it: &PathBuf| file.starts_with(it) || directory.join(file).starts_with(it);
+                wanted.is_empty() || wanted.iter().any(is_below)
+            };
+            paths.retain(is_wanted);
+            later.retain(is_wanted);
+            let later = Vec::from_iter(later.iter().map(|it| harmless(&it.to_string_lossy())));
+            if let Some(names) = listed_names(&Vec::from_iter(&later)) {
+                failure::say(&format!(
+                    "leaving out what was written after the task ended: {names}; `leasehold fetch` without a task copies that too"
+                ));
+            }
+            let mut bases = committed_versions(&root)?;
+            for file in paths {
+                let base = bases.remove(&file);
+                match directory.join(&file).into_os_string().into_string() {
+                    Ok(path) => outputs.push(Output { source: root.join(file), path, base }),
                     Err(name) => {
                         failure::warn(&format!("skipping {name:?}, whose name is not UTF-8"))
                     }
@@ -163,17 +194,24 @@ fn inside_clone(this: &Forwarded, path: &Path) -> Result<PathBuf, Failure> {
 }
 
 impl Source {
-    /// Its root, its place in the clone, and its files.
-    fn files(&self) -> io::Result<(PathBuf, PathBuf, Vec<PathBuf>)> {
+    fn files(&self) -> io::Result<Files> {
         match self {
-            Source::Worktree { path, directory } => {
-                Ok((path.clone(), directory.clone(), Contents::of(path)?.files))
-            }
-            Source::Checkout { name, since } => {
-                let root = checkouts::path(name)?;
-                let mut files = Contents::of_checkout(name)?.files;
-                files.retain(|file| written_at(&root.join(file)) >= Some(since - CLOCK_SLACK));
-                Ok((root, PathBuf::new(), files))
+            Source::Worktree { path, directory } => Ok(Files {
+                root: path.clone(),
+                directory: directory.clone(),
+                paths: Contents::of(path)?.files,
+                later: Vec::new(),
+            }),
+            Source::Checkout { name, period } => {
+                let mut files = Files { root: checkouts::path(name)?, ..Files::default() };
+                for path in Contents::of_checkout(name)?.files {
+                    match written_at(&files.root.join(&path)) {
+                        Some(time) if period.contains(&time) => files.paths.push(path),
+                        Some(time) if time > *period.end() => files.later.push(path),
+                        _ => {}
+                    }
+                }
+                Ok(files)
             }
         }
     }
@@ -181,37 +219,42 @@ impl Source {
 
 /// In Unix seconds. It goes by the inode, since a task may copy a file together with its old time.
 fn written_at(file: &Path) -> Option<f64> {
-    Some(file.metadata().ok()?.ctime() as f64)
+    let file = file.metadata().ok()?;
+    Some(file.ctime() as f64 + file.ctime_nsec() as f64 / 1e9)
 }
 
 /// Where the files of a task or a batch are. `own` is the checkout of the user's clone.
 async fn sources_of(queue: &Queue, word: &str, own: &str) -> Result<Vec<Source>, Failure> {
-    let (first, rows, since) = match tasks::lookup(queue, word).await? {
-        Found::Task(task) => {
-            (Some((*task).clone()), vec![(task.id, String::new())], task.created_at)
-        }
+    let (rows, queued_at) = match tasks::lookup(queue, word).await? {
+        Found::Task(task) => (vec![(task.id, String::new())], task.created_at),
         Found::Batch(batch) => {
             let rows = queue.batch_tasks(&batch, &[], 0, u32::MAX).await?;
-            let first =
-                queue.tasks_by_id(rows.iter().take(1).map(|it| it.task_id.clone()).collect());
-            let first = first.await?.pop();
             let rows = rows.iter().map(|row| (row.task_id.clone(), row.name().replace('/', "-")));
-            (first, rows.collect(), batch.created_at)
+            (rows.collect(), batch.created_at)
         }
     };
-    let Some(first) = first else {
-        return Ok(vec![Source::Checkout { name: own.into(), since }]);
+    let ids = Vec::from_iter(rows.iter().map(|(id, _)| id.clone()));
+    let tasks = abridged(queue).tasks_by_id(ids.clone()).await?;
+    let ends = tasks.iter().map(|it| it.ended_at.filter(|_| it.has_ended()).unwrap_or(f64::MAX));
+    let period = queued_at - CLOCK_SLACK..=ends.reduce(f64::max).unwrap_or(f64::MAX);
+    let Some(first) = tasks.first() else {
+        return Ok(vec![Source::Checkout { name: own.into(), period }]);
     };
-    let (name, has_worktree) = place_of(queue, &first).await?;
-    let Some(name) = name.filter(|name| main_name(name) == main_name(own)) else {
+    let (name, has_worktree) = place_of(queue, &queue.task(&first.id).await?).await?;
+    let Some(name) = name else {
         return Err(Failure::Refused(format!(
-            "{word} did not run in the checkout of this clone; `leasehold show` gives its directory"
+            "{word} did not run in a checkout; `leasehold show` gives its directory"
         )));
     };
-    if !has_worktree {
-        return Ok(vec![Source::Checkout { name, since }]);
+    if main_name(&name) != main_name(own) {
+        return Err(Failure::Refused(format!(
+            "{word} belongs to another clone: fetch it there, or if it is of this project, run `leasehold init --adopt={}` first",
+            quoted(main_name(&name))
+        )));
+    } else if !has_worktree {
+        return Ok(vec![Source::Checkout { name, period }]);
     }
-    let mut trees = queue.worktrees(rows.iter().map(|(id, _)| id.clone()).collect()).await?;
+    let mut trees = queue.worktrees(ids).await?;
     let kept = rows.into_iter().filter_map(|(id, name)| {
         let path = PathBuf::from(trees.remove(&id)?.path);
         path.exists().then(|| Source::Worktree { path, directory: name.into() })

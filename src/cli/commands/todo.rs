@@ -16,7 +16,7 @@ use leasehold::{Config, NewTask, Queue, Spec};
 use unicode_width::UnicodeWidthStr;
 
 use super::add::QueueOptions;
-use super::add::append::{added_tasks, unfinished_tasks, warn_of_new_series};
+use super::add::append::{added_tasks, unfinished_tasks, warn_of_new_series, warn_of_other_clone};
 use super::agent::{self, Options, Request, kind_named, with_agent_defaults};
 use super::background::start_if_none;
 use crate::cli::args::agent_kinds;
@@ -131,7 +131,11 @@ impl Todo {
         if options.dry_run {
             batch.clone().dry_run(&config).await.map_err(|error| labels.explain(error))?;
             let appended = match store.read_if_there(config, None)? {
-                Some(queue) => queue.preview_append(&batch, None).await?.0,
+                Some(queue) => {
+                    let (appended, _) = queue.preview_append(&batch, None).await?;
+                    warn_of_other_clone(&queue, &appended).await;
+                    appended
+                }
                 None => preview_new_list(&batch)?,
             };
             print_changes(&appended, &said)?;

@@ -8,6 +8,7 @@ use std::io::{self, ErrorKind};
 use std::os::unix::net::UnixStream;
 use std::path::{Component, Path, PathBuf};
 
+use leasehold::internal::Git;
 use serde::{Deserialize, Serialize};
 
 use super::clones::{Repository, save};
@@ -22,12 +23,20 @@ pub(crate) struct Output {
     pub source: PathBuf,
     /// Its place in the clone.
     pub path: String,
+    /// The id of the committed version that a task has changed.
+    pub base: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Listed {
+    path: String,
+    fingerprint: Option<String>,
+    base: Option<String>,
 }
 
 #[derive(Serialize, Deserialize)]
 struct Listing {
-    /// The paths and the fingerprints.
-    files: Vec<(String, Option<String>)>,
+    files: Vec<Listed>,
     is_dry_run: bool,
 }
 
@@ -63,7 +72,12 @@ pub(crate) fn send(
     is_dry_run: bool,
     laptop: &mut UnixStream,
 ) -> io::Result<Vec<Fate>> {
-    let files = outputs.iter().map(|it| (it.path.clone(), fingerprint(&it.source))).collect();
+    let listed = |Output { source, path, base }: &Output| Listed {
+        path: path.clone(),
+        fingerprint: fingerprint(source),
+        base: base.clone(),
+    };
+    let files = outputs.iter().map(listed).collect();
     let fates: Vec<Fate> = laptop.ask(&Listing { files, is_dry_run })?;
     let wanted =
         outputs.iter().zip(&fates).filter(|(_, fate)| **fate == Fate::Copied && !is_dry_run);
@@ -93,19 +107,24 @@ pub(super) fn receive(
     let known = fs::read(&record).ok().and_then(|json| serde_json::from_slice(&json).ok());
     let mut fetched: BTreeMap<String, String> = known.unwrap_or_default();
     let key = |path: &str| clone.root.join(path).to_string_lossy().into_owned();
-    let decide = |(path, offered): &(String, Option<String>)| {
+    let decide = |Listed { path, fingerprint: offered, base }: &Listed| {
         if !is_safe(&clone.root, path.as_ref()) {
-            return Fate::Unsafe;
+            return Ok(Fate::Unsafe);
         }
         let own = fingerprint(&clone.root.join(path));
-        fate(offered.as_ref(), own.as_ref(), fetched.get(&key(path)), may_replace)
+        // The box has only changed what this clone has, so nothing of the user's is lost.
+        let is_base = own.is_some() && base.is_some() && *base == Some(blob_id(&clone.root, path)?);
+        Ok(fate(offered.as_ref(), own.as_ref(), fetched.get(&key(path)), may_replace || is_base))
     };
-    let fates = Vec::from_iter(files.iter().map(decide));
+    let fates = match files.iter().map(decide).collect::<io::Result<Vec<Fate>>>() {
+        Ok(fates) => fates,
+        Err(error) => return channel.answer(&Err::<(), _>(error)),
+    };
     channel.answer(&Ok(&fates))?;
     if is_dry_run {
         return channel.answer(&Ok(()));
     }
-    let mut copy = |((path, _), fate): (&(String, _), Fate)| {
+    let mut copy = |(Listed { path, .. }, fate): (&Listed, Fate)| {
         let file = clone.root.join(path);
         match fate {
             Fate::Copied => files::receive(&file, channel)
@@ -119,6 +138,11 @@ pub(super) fn receive(
     let copied = files.iter().zip(fates).try_for_each(&mut copy);
     let recorded = save(&record, &fetched);
     channel.answer(&copied.and(recorded))
+}
+
+/// The id that git would give the contents of this file.
+fn blob_id(root: &Path, path: &str) -> io::Result<String> {
+    Ok(Git::at(root).text(["hash-object", "--", path])?)
 }
 
 /// Whether a file at this path would be an ordinary one inside the clone. Unattended tasks choose the names.

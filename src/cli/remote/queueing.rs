@@ -8,7 +8,7 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use leasehold::Queue;
-use leasehold::client::NewBatch;
+use leasehold::client::{Appended, NewBatch};
 use leasehold::domain::describe::quoted;
 use leasehold::internal::mirror::{self, Counterpart};
 use leasehold::internal::{INSTALLED, batch_directories, lacks_packages};
@@ -111,7 +111,7 @@ pub(crate) fn moving_warning(batch: &NewBatch) -> Option<String> {
 /// Present if another clone of this project has a batch of this name on the box, whose rows an append here does not know.
 pub(crate) async fn other_clone_warning(
     queue: &Queue,
-    name: &str,
+    Appended { id, name, .. }: &Appended,
 ) -> Result<Option<String>, Failure> {
     let Some(this) = forwarded() else { return Ok(None) };
     let Some(own) = checkouts::containing(&this.root)? else { return Ok(None) };
@@ -124,11 +124,17 @@ pub(crate) async fn other_clone_warning(
     if others.is_empty() {
         return Ok(None);
     }
+    // A preview has no id, since nothing is queued yet.
+    let cancel = if id.is_empty() {
+        String::new()
+    } else {
+        format!("leasehold cancel {id:.8}; leasehold wait {id:.8}; ")
+    };
     let commits = history::landmarks(&this.root)?;
     for other in others {
         if history::has_any(&checkouts::path(&other)?, &commits)? {
             return Ok(Some(format!(
-                "another clone of this project has already queued {name} on {}, and its rows count as new here; to continue its batch, cancel these tasks and run `leasehold init --adopt={}`",
+                "another clone of this project has already queued {name} on {}, and its rows count as new here; to continue its batch instead, run `{cancel}leasehold init --adopt={}`",
                 this.laptop.host,
                 quoted(&other)
             )));

@@ -175,7 +175,7 @@ impl<'a> Installer<'a> {
         }
         let is_first = !is_ours(&self.path);
         let create = ["-m", "venv", &self.path.to_string_lossy()];
-        if !self.path.exists() && !self.run("python3".as_ref(), &create) {
+        if !self.path.exists() && self.run("python3".as_ref(), &create).is_err() {
             let _ = fs::remove_dir_all(&self.path);
             return say(format!(
                 "warning: `python3 -m venv` fails on {host}; install python3-venv there"
@@ -185,11 +185,11 @@ impl<'a> Installer<'a> {
         if !pins.is_empty() {
             say(format!("installing {what}"));
             let missing = self.install(&pins);
-            if !missing.is_empty() {
-                say(format!(
-                    "warning: pip cannot install {} on {host}; `leasehold init --remote {host} --install` tries again",
-                    masked(&missing.join(", "))
-                ));
+            if let Some((_, why)) = missing.first() {
+                let pins = Vec::from_iter(missing.iter().map(|(pin, _)| *pin)).join(", ");
+                say(masked(&format!(
+                    "warning: pip cannot install {pins} on {host} ({why}); `leasehold init --remote {host} --install` tries again"
+                )));
             }
         }
         if let local @ [_, ..] = &self.untried(&self.venv.local_packages)[..] {
@@ -201,31 +201,43 @@ impl<'a> Installer<'a> {
         let tried = [&self.venv.packages[..], &self.venv.local_packages].concat();
         // Without the record, the next submit only tries them again.
         let _ = fs::write(self.path.join(TRIED), tried.join("\n"));
-        if self.venv.has_project && is_first && !self.pip(&["--no-deps", "--editable", "."]) {
-            say(format!("warning: `pip install --editable .` fails on {host}"));
+        if self.venv.has_project
+            && is_first
+            && let Err(why) = self.pip(&["--no-deps", "--editable", "."])
+        {
+            say(format!("warning: `pip install --editable .` fails on {host}: {}", masked(&why)));
         }
     }
 
-    /// Returns those that pip cannot install.
-    fn install<'p>(&self, pins: &[&'p str]) -> Vec<&'p str> {
-        if self.pip(pins) {
+    /// Returns those that pip cannot install, each with the reason.
+    fn install<'p>(&self, pins: &[&'p str]) -> Vec<(&'p str, String)> {
+        if self.pip(pins).is_ok() {
             return Vec::new();
         }
-        // Another system or version of Python may lack a version. A package from a URL must never come from the index instead.
-        let any_version = |pin: &'p str| pin.split_once("==").filter(|_| !pin.contains(" @ "));
-        let works =
-            |pin| self.pip(&[pin]) || any_version(pin).is_some_and(|(name, _)| self.pip(&[name]));
-        pins.iter().copied().filter(|pin| !works(pin)).collect()
+        let install_one = |pin: &str| match (self.pip(&[pin]), pin.split_once("==")) {
+            // Another system or version of Python may lack a version. A package from a URL must never come from the index instead.
+            (Err(_), Some((name, _))) if !pin.contains(" @ ") => self.pip(&[name]),
+            (result, _) => result,
+        };
+        pins.iter().filter_map(|pin| install_one(pin).err().map(|why| (*pin, why))).collect()
     }
 
-    fn pip(&self, arguments: &[&str]) -> bool {
+    fn pip(&self, arguments: &[&str]) -> Result<(), String> {
         self.run(&self.path.join("bin/python"), &[&["-m", "pip", "install"], arguments].concat())
     }
 
-    fn run(&self, program: &Path, arguments: &[&str]) -> bool {
+    fn run(&self, program: &Path, arguments: &[&str]) -> Result<(), String> {
         let mut command = Command::new(program);
         command.args(arguments).current_dir(&self.project).env_clear().envs(self.variables);
-        command.stdin(Stdio::null()).output().is_ok_and(|output| output.status.success())
+        let output = command.stdin(Stdio::null()).output().map_err(|error| error.to_string())?;
+        if output.status.success() {
+            return Ok(());
+        }
+        // pip passes on what git has printed, and its own summary follows.
+        let errors = String::from_utf8_lossy(&output.stderr);
+        let is_cause = |line: &&str| !line.is_empty() && !line.starts_with("Running command");
+        let cause = errors.lines().map(str::trim).find(is_cause);
+        Err(cause.map_or_else(|| output.status.to_string(), Into::into))
     }
 
     /// Makes the next [`Installer::follow`] try every package again.
@@ -247,7 +259,7 @@ mod tests {
         );
         assert_eq!(git.for_pip(), "git+https://example.com/a.git@3f2a#subdirectory=py");
         assert_eq!(git.directory(), None);
-        let local = origin(r#"{"url": "file:///home/my%20app", "dir_info": {"editable": true}}"#);
-        assert_eq!(local.directory(), Some("/home/my app".into()));
+        let local = origin(r#"{"url": "file:///srv/my%20app", "dir_info": {"editable": true}}"#);
+        assert_eq!(local.directory(), Some("/srv/my app".into()));
     }
 }

@@ -66,7 +66,7 @@ impl QueueOptions {
             doubts.extend(moving_warning(&batch));
         }
         if preview.id.is_empty() {
-            doubts.extend(other_clone_warning(queue, &preview.name).await?);
+            doubts.extend(other_clone_warning(queue, &preview).await?);
         }
         doubts.iter().for_each(|doubt| failure::say(doubt));
         if doubts.is_empty() || user().confirm("Queue them anyway?")? {
@@ -124,6 +124,7 @@ impl QueueOptions {
         missing.iter().try_for_each(dry_run::print_batch)?;
         failure::say(&format!("dry run of {}", appended.in_words()));
         appended.warnings().iter().for_each(|warning| failure::say(warning));
+        warn_of_other_clone(&queue, &appended).await;
         Ok(ExitCode::SUCCESS)
     }
 }
@@ -135,9 +136,17 @@ pub(in crate::cli::commands) async fn warn_of_new_series(
     appended: &Appended,
 ) {
     warn_of_repeats(queue, batch, &appended.id).await;
-    match other_clone_warning(queue, &appended.name).await {
+    warn_of_other_clone(queue, appended).await;
+}
+
+/// Warns if this is the first append of a batch that another clone has on the same box.
+pub(in crate::cli::commands) async fn warn_of_other_clone(queue: &Queue, appended: &Appended) {
+    if !appended.added.contains(&1) || !appended.known.is_empty() {
+        return;
+    }
+    match other_clone_warning(queue, appended).await {
         Ok(warning) => warning.iter().for_each(|warning| failure::warn(warning)),
-        // The rows are queued, so the command has succeeded.
+        // The rows may be queued, so the command must not fail.
         Err(why) => failure::warn(&format!("cannot look for other clones: {}", why.words())),
     }
 }

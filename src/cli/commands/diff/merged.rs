@@ -6,9 +6,11 @@ use std::path::Path;
 use leasehold::Queue;
 use leasehold::client::MergedBranch;
 use leasehold::domain::describe::quoted;
+use leasehold::internal::mirror::users_branch;
 use leasehold::internal::{
     Git, MergedCommit, MergedReview, Reviewed, merged_branches, merged_review,
 };
+use leasehold::preview::checkout_of;
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 
@@ -17,6 +19,7 @@ use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::paging::Paging;
 use crate::cli::output::text::{self, Colour, paint};
+use crate::cli::user::user;
 use crate::view::harmless::harmless;
 use crate::view::merged_branch::{
     description, evidence_in_words, is_marked, progress, reviewed_in_words,
@@ -104,10 +107,13 @@ fn compare_with_upstream(
 
 /// The branch with this name or base. Without a name it is the only one, or else that of the current branch.
 fn choose(mut branches: Vec<MergedBranch>, name: Option<&str>) -> Result<MergedBranch, Failure> {
-    let current = || git(".", &["branch", "--show-current"]);
+    let place = |it: &MergedBranch| user().path_for_user(it.repository.as_ref());
     let all: Vec<String> =
-        branches.iter().map(|it| format!("{} in {}", it.branch, it.repository)).collect();
-    let wanted = name.map(str::to_owned).or_else(|| current().filter(|_| all.len() > 1));
+        branches.iter().map(|it| format!("{} in {}", it.branch, place(it).display())).collect();
+    let wanted = match (name, checkout_of(".".as_ref())) {
+        (None, Some((root, _))) if all.len() > 1 => users_branch(&Git::at(&root), &root)?,
+        _ => name.map(str::to_owned),
+    };
     branches.retain(|it| {
         wanted.as_ref().is_none_or(|name| [&it.branch, &it.base_branch].contains(&name))
     });
@@ -136,7 +142,8 @@ fn commit_json(MergedCommit { id, subject, result, .. }: &MergedCommit) -> serde
 }
 
 fn heading(review: &MergedReview) -> String {
-    let branch = &review.branch;
+    let mut branch = review.branch.clone();
+    branch.repository = user().path_for_user(branch.repository.as_ref()).to_string_lossy().into();
     let name = |commit: &MergedCommit| harmless(commit.result.as_ref().map_or("-", |it| &it.name));
     let width = review.commits.iter().map(|commit| name(commit).width()).max().unwrap_or(0);
     let line = |commit: &MergedCommit| {

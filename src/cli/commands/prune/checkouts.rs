@@ -31,7 +31,7 @@ struct Facts {
     is_current: bool,
     unfinished_tasks: usize,
     has_schedule: bool,
-    /// What would be lost with it, such as `2 results that you have not taken`.
+    /// What would be lost with it, such as `2 results not taken`.
     valuables: Vec<String>,
     /// The virtual environments that leasehold has installed for it.
     environments: Vec<PathBuf>,
@@ -236,23 +236,25 @@ fn facts_of(name: String, queued: &Queued, current: Option<&str>) -> io::Result<
 fn add_contents(facts: &mut Facts, work: &[(String, LeftWork)]) -> io::Result<()> {
     let name = &facts.name;
     let root = checkouts::path(name)?;
-    let mut results =
-        work.iter().filter(|(checkout, work)| checkout == name && work.is_open).count();
-    if name == main_name(name) {
-        // The queue knows whether its own results were taken by a squash. Branches outlive their tasks.
-        let of_repository = work.iter().filter(|(checkout, _)| main_name(checkout) == name);
-        let known = BTreeSet::from_iter(of_repository.filter_map(|(_, work)| work.branch.as_ref()));
-        results += unmerged_branches(name)?.iter().filter(|it| !known.contains(it)).count();
-    }
+    let results = work.iter().filter(|(checkout, work)| checkout == name && work.is_open).count();
     if results > 0 {
         facts.valuables.push(format!("{} not taken", plural(results, "result")));
+    }
+    if name == main_name(name) {
+        // Branches outlive their tasks.
+        let of_repository = work.iter().filter(|(checkout, _)| main_name(checkout) == name);
+        let known = of_repository.filter_map(|(_, work)| work.branch.as_deref()).collect();
+        let branches = unmerged_branches(name, &known)?;
+        let names = listed_names(&Vec::from_iter(&branches));
+        facts.valuables.extend(names.map(|names| format!("unmerged work in {names}")));
     }
     if has_own_commits(name)? {
         facts.valuables.push("commits of its own".into());
     }
     let Contents { files, disposable } = Contents::of_checkout(name)?;
     let files = Vec::from_iter(files.iter().map(|it| it.to_string_lossy().into_owned()));
-    facts.valuables.extend(listed_names(&Vec::from_iter(&files)));
+    let names = listed_names(&Vec::from_iter(&files));
+    facts.valuables.extend(names.map(|names| format!("uncommitted {names}")));
     let directories = disposable.iter().map(|it| root.join(it));
     facts.environments.extend(directories.filter(|it| venv::is_ours(it)));
     Ok(())

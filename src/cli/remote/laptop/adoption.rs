@@ -151,7 +151,9 @@ fn adopt(
     let renamed = clone::leave_checkout(repository, own)?;
     repository.adopt(&project.checkout)?;
     if renamed > 0 {
-        out::print(&format!("the branches of this clone's earlier tasks are now below {own}/\n"))?;
+        out::print(&format!(
+            "the branches of this clone's earlier tasks are now below {own}/; once you need none of their files on {host}, run `leasehold prune --checkouts {own}`\n"
+        ))?;
     }
     out::print(&format!("adopted {}\n", described(project)))
 }

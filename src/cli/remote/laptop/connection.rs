@@ -64,9 +64,12 @@ impl Problem {
         let is_cause = |line: &&str| !line.is_empty() && !is_noise(line) && !line.starts_with('@');
         let lines = Vec::from_iter(errors.lines().map(str::trim).filter(is_cause));
         // After a jump host's refusal, the last line only says that the connection was closed.
-        let last = &lines[lines.len().saturating_sub(3)..];
-        let reason =
-            if last.is_empty() { "the connection was closed".into() } else { last.join(" ") };
+        let last = &lines[lines.len().saturating_sub(4)..];
+        let reason = if last.is_empty() {
+            "the connection was closed".into()
+        } else {
+            Vec::from_iter(last.iter().map(|line| line.trim_end_matches(['.', ':']))).join("; ")
+        };
         // A firewall's "connect to host box port 22: Permission denied" is no login.
         let is_refusal = |line: &&str| {
             REFUSALS.iter().any(|words| line.contains(words)) && !line.contains("connect to host")
@@ -283,11 +286,11 @@ mod tests {
         for (errors, words) in [
             (
                 "ada@gate: Permission denied (publickey).\r\nConnection closed by UNKNOWN port 65535\r\n",
-                "cannot log in to box: ada@gate: Permission denied (publickey). Connection closed by UNKNOWN port 65535",
+                "cannot log in to box: ada@gate: Permission denied (publickey); Connection closed by UNKNOWN port 65535",
             ),
             (
                 "@ WARNING @\nHost key for box has changed.\nHost key verification failed.\n",
-                "cannot log in to box: Host key for box has changed. Host key verification failed.",
+                "cannot log in to box: Host key for box has changed; Host key verification failed",
             ),
             (
                 "ssh: connect to host box port 22: Permission denied\n",

@@ -1,5 +1,6 @@
 //! What a checkout on the box has that no laptop has sent.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -83,6 +84,19 @@ impl Contents {
     }
 }
 
+/// The ids of the committed versions of the changed files at `root`, by their paths.
+pub(crate) fn committed_versions(root: &Path) -> io::Result<BTreeMap<PathBuf, String>> {
+    let repo = Repo(root.into());
+    if !root.join(".git").exists() || repo.head()?.is_none() {
+        return Ok(BTreeMap::new());
+    }
+    let raw = repo.list(&["diff-index", "-z", "--no-renames", "--diff-filter=M", "HEAD", "--"])?;
+    // Such as `:100644 100644 3f2a… 0000… M`, and then the path.
+    let version =
+        |pair: &[String]| Some((PathBuf::from(&pair[1]), pair[0].split(' ').nth(2)?.into()));
+    Ok(raw.chunks_exact(2).filter_map(version).collect())
+}
+
 /// Whether somebody has committed or stashed something in a checkout that no laptop has sent.
 pub(crate) fn has_own_commits(name: &str) -> io::Result<bool> {
     let repo = Repo(checkouts::path(name)?);
@@ -95,17 +109,26 @@ pub(crate) fn has_own_commits(name: &str) -> io::Result<bool> {
     has_unreceived(&repo, &tips, &["--glob=refs/heads/leasehold*"])
 }
 
-/// The branches of tasks that none of the user's references contains.
-pub(crate) fn unmerged_branches(name: &str) -> io::Result<Vec<String>> {
+/// The branches of tasks, apart from the `known` ones, whose changes none of the user's branches has.
+pub(crate) fn unmerged_branches(name: &str, known: &BTreeSet<&str>) -> io::Result<Vec<String>> {
     let repo = Repo(checkouts::path(name)?);
-    let branches = repo.references(&["refs/heads/leasehold/"])?;
+    let bases = repo.references(&[&format!("{RECEIVED}{HEADS}")])?;
     let mut unmerged = Vec::new();
-    for (branch, tip) in branches {
-        if has_unreceived(&repo, &[tip], &[])? {
+    for (branch, tip) in repo.references(&["refs/heads/leasehold/"])? {
+        if !known.contains(short(&branch))
+            && has_unreceived(&repo, std::slice::from_ref(&tip), &[])?
+            && !bases.values().any(|base| adds_nothing(&repo, &tip, base))
+        {
             unmerged.push(short(&branch).into());
         }
     }
     Ok(unmerged)
+}
+
+/// Whether a merge of `tip` is known to leave the files of `base` as they are, as after a squash.
+fn adds_nothing(repo: &Repo, tip: &str, base: &str) -> bool {
+    let merged = repo.ask(&["merge-tree", "--write-tree", base, tip]);
+    merged.is_some() && merged == repo.ask(&["rev-parse", &format!("{base}^{{tree}}")])
 }
 
 /// Whether these commits have history that neither a laptop has sent nor the `known` revisions have.

@@ -229,8 +229,11 @@ impl<'a> Round<'a> {
             None => current.clone(),
         };
         let Some(name) = &position.branch else { return Ok(position) };
-        let commit = self.moves.get(name).cloned().unwrap_or(self.own.get(name).cloned());
-        Ok(Position { commit, ..position })
+        Ok(match self.moves.get(name).cloned().unwrap_or(self.own.get(name).cloned()) {
+            // The user has deleted or renamed the branch, and its files stay.
+            None if position.commit.is_some() => Position { branch: None, ..position },
+            commit => Position { commit, ..position },
+        })
     }
 
     /// Whether a checkout of `next` would lose no commit that somebody has made on the detached `HEAD`.
@@ -274,15 +277,14 @@ impl<'a> Round<'a> {
 
     fn overwriting(&self, files: &[String]) -> String {
         let more = (files.len() > 1).then(|| format!(" and {} more", files.len() - 1));
-        let paths = String::from_iter(files.iter().take(10).map(|it| format!(" {}", quoted(it))));
-        let root = quoted(&self.git.0.to_string_lossy());
+        let paths = Vec::from_iter(files.iter().take(10).map(|it| quoted(it)));
         format!(
-            "your commits would overwrite changes on {} in {}{}; keep those with `{}`, or set them aside with `{}`",
+            "your commits would overwrite changes on {} in {}{}; run `leasehold fetch --path {}` in the root of your clone and commit them, or set them aside with `{}`",
             self.host,
             files[0],
             more.unwrap_or_default(),
-            by_ssh(self.host, &format!("cd {root} && git add -f --{paths} && git commit -m Keep")),
-            self.git_by_ssh(&format!("stash --all --{paths}"))
+            paths.join(" --path "),
+            self.git_by_ssh(&format!("stash --all -- {}", paths.join(" ")))
         )
     }
 
@@ -307,7 +309,7 @@ impl<'a> Round<'a> {
             for (name, new) in moves.iter().filter(|(_, new)| new.is_none() == is_deleting) {
                 let subject = name.strip_prefix(RECEIVED).unwrap_or(name);
                 // A running task has it, and the next round tries again.
-                if checked_out.contains_key(subject) {
+                if checked_out.contains_key(subject) && moves.contains_key(subject) {
                     continue;
                 }
                 commands += &swap(name, own.get(name), new.as_ref());

@@ -21,6 +21,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::streams::{self, Streams};
 use super::{login, public_name, receipts};
+use crate::cli::full_disk::REMEDY;
 use crate::cli::input::paths::home;
 use crate::cli::link::forwarded::{CheckoutState, Forwarded, VARIABLE};
 use crate::cli::link::messages::{
@@ -154,9 +155,7 @@ impl Session {
             format!("on this machine, {error}")
         } else if is_out_of_space(error) {
             let host = &self.request.laptop.host;
-            format!(
-                "the disk of {host} is full ({error}); `leasehold prune --checkouts` and `leasehold prune` free space there"
-            )
+            format!("the disk of {host} is full ({error}); {REMEDY}")
         } else {
             format!("on {}, {error}", self.request.laptop.host)
         }

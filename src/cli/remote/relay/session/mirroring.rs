@@ -32,6 +32,7 @@ impl Session {
         let Request { conduct, checkout, other_checkouts, .. } = &self.request;
         for name in other_checkouts {
             let other = self.checkout_named(name)?;
+            // Its obstacles are left out, since their advice works only in its own clone.
             if other.exists()
                 && let Err(error) = self.look_at(&other, name)
             {
@@ -86,27 +87,29 @@ impl Session {
     pub(super) fn look(&self) -> io::Result<()> {
         let mut own = locked(&self.checkout);
         if let Some(((checkout, at), name)) = own.as_mut().zip(self.request.checkout.as_ref()) {
-            self.look_at(checkout, name)?;
+            self.warn(self.look_at(checkout, name)?);
             *at = Instant::now();
         }
         Ok(())
     }
 
-    fn look_at(&self, checkout: &Checkout, name: &str) -> io::Result<()> {
+    /// Returns the checkout's obstacles.
+    fn look_at(&self, checkout: &Checkout, name: &str) -> io::Result<Vec<String>> {
         let tasks = OnceCell::new();
         let is_unused = || *tasks.get_or_init(|| self.tasks_in(name)) == Some(0);
         match checkout.mirror(self.open_round(name)?, Purpose::Look, &is_unused) {
             Ok(Mirrored { obstacles, warnings, .. }) => {
-                self.warn(warnings.into_iter().chain(obstacles))
+                self.warn(warnings);
+                Ok(obstacles)
             }
             Err(error) if is_out_of_space(&error) => {
                 let host = &self.request.laptop.host;
                 self.warn([format!("the disk of {host} is full, so it lacks your latest commits")]);
                 self.warn(checkout.send_branches(self.open_round(name)?)?);
+                Ok(Vec::new())
             }
-            Err(error) => return Err(error),
+            Err(error) => Err(error),
         }
-        Ok(())
     }
 
     fn follow_head(&self, starts_work: bool, refresh: Refresh) -> io::Result<CheckoutState> {
