@@ -103,8 +103,8 @@ pub(crate) fn without_subject(answer: &str) -> (Option<String>, String) {
 pub(super) fn unknown_outcome(answer: &str) -> Option<&str> {
     static MARKER: LazyLock<Regex> =
         LazyLock::new(|| regex(r"(?m)^[-*_`# \t]*OUTCOME[*_` ]*:[*_` ]*([^\r\n*`]{1,60})"));
-    Some(MARKER.captures_iter(answer).last()?.get(1)?.as_str().trim())
-        .filter(|_| declared(answer).is_none())
+    let named = MARKER.captures_iter(answer).last()?.get(1)?.as_str().trim();
+    declared(answer).is_none().then_some(named)
 }
 
 /// Whether a message names any outcome.

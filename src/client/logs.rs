@@ -98,8 +98,7 @@ impl Queue {
         let latest =
             |task: &&Run| Attempt { task_id: task.id.clone(), attempt: task.lease_attempts };
         let lines = self.read(last_lines(tasks.iter().map(latest).collect())).await?;
-        let text =
-            |(id, line): (String, Vec<u8>)| (id, String::from_utf8_lossy(&line).into_owned());
+        let text = |(id, line): (String, Vec<u8>)| (id, String::from_utf8_lossy_owned(line));
         Ok(lines.into_iter().map(text).collect())
     }
 }

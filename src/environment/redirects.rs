@@ -15,7 +15,7 @@ pub(crate) fn record(old: &[(OsString, OsString)], mut new: Variables) -> Variab
     let changed = new.iter().filter_map(|(name, value)| {
         let old =
             old.iter().find(|(other, _)| other == name).map_or(OsStr::new(""), |(_, old)| old);
-        Some((name.to_str()?, (old.to_str()?, value.to_str()?))).filter(|_| old != value)
+        (old != value).then_some((name.to_str()?, (old.to_str()?, value.to_str()?)))
     });
     let text = json::dumps(&changed.collect::<BTreeMap<_, _>>());
     new.insert(VARIABLE.into(), text.into());

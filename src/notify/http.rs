@@ -113,7 +113,7 @@ async fn exchange(
         Ok(Answer {
             status: head.status.as_u16(),
             retry_after: retry_after.map(str::to_owned),
-            body: String::from_utf8_lossy(&bytes).into_owned(),
+            body: String::from_utf8_lossy_owned(bytes),
         })
     };
     tokio::pin!(answer, connection);

@@ -55,7 +55,9 @@ fn read_config() -> io::Result<ClientConfig> {
             "no CA certificates found: install ca-certificates, or name a file in SSL_CERT_FILE",
         ));
     }
-    let builder = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    #[expect(deprecated, reason = "aws-lc-rs, which replaces it, is a much larger C library")]
+    let provider = ring::default_provider();
+    let builder = ClientConfig::builder_with_provider(Arc::new(provider))
         .with_safe_default_protocol_versions()
         .map_err(io::Error::other)?;
     Ok(builder.with_root_certificates(roots).with_no_client_auth())

@@ -262,8 +262,7 @@ pub(super) fn write_and_announce<T>(
             Err(error) => Err(TxError::AtCommit(error, value)),
         },
         Err(error) => {
-            // This fails if the engine has already rolled back. The caller then drops the connection, as it is not
-            // idle.
+            // If this fails, the caller drops the connection, as it is not idle.
             let _ = Transactions::rollback_transaction(conn);
             Err(TxError::Undone(error))
         }
@@ -332,8 +331,8 @@ pub(crate) fn lock_keys(conn: &mut AnyConn, mut keys: Vec<&str>) -> QueryResult<
 
 /// Fails unless exactly the transaction that was begun is open.
 ///
-/// SQLite can roll back by itself, for example when the disk is full. Later statements would then be committed one by
-/// one. If a savepoint is still open, Diesel's commit would only release the savepoint, and report success.
+/// SQLite can roll back by itself, for example when the disk is full, and the operation may have ignored that error.
+/// If a savepoint is still open, Diesel's commit would only release the savepoint, and report success.
 pub(crate) fn check_transaction(conn: &mut AnyConn) -> QueryResult<()> {
     let status = Transactions::transaction_manager_status_mut(conn);
     match status.transaction_depth()?.map(NonZero::get) {
@@ -349,8 +348,9 @@ pub(crate) fn is_engine_in_transaction(conn: &mut AnyConn) -> QueryResult<bool> 
     match conn {
         #[cfg(feature = "postgres")]
         AnyConn::Postgres(_) => Ok(true),
-        // BEGIN fails if and only if a transaction is open. Diesel does not offer sqlite3_get_autocommit.
+        // SQLite refuses BEGIN if and only if a transaction is open. Diesel does not offer sqlite3_get_autocommit.
         AnyConn::Sqlite(c) => match c.batch_execute("BEGIN") {
+            Err(DieselError::TransactionRolledBackByDatabase) => Ok(false),
             Err(_) => Ok(true),
             Ok(()) => c.batch_execute("ROLLBACK").map(|()| false),
         },

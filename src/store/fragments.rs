@@ -249,7 +249,7 @@ macro_rules! expression {
         }
         impl<Table> diesel::SelectableExpression<Table> for $name {}
         impl<Table> diesel::AppearsOnTable<Table> for $name {}
-        impl diesel::expression::ValidGrouping<()> for $name {
+        impl<Group> diesel::expression::ValidGrouping<Group> for $name {
             type IsAggregate = diesel::expression::is_aggregate::Never;
         }
         // Without a static id, Diesel caches a statement by its text.

@@ -63,7 +63,7 @@ pub(crate) fn write_in<O: Operation, E: From<HostRefusal> + From<StoreError>>(
                 output.ok_or_else(|| HostRefusal::OtherStore { store: url.to_string() }.into())
             }
             Err(error) => {
-                // This fails if the engine has rolled back the whole transaction. The host gets an error anyway.
+                // The host gets an error also if this fails.
                 let _ = Transactions::rollback_transaction(conn);
                 Err(fault(error).into())
             }
@@ -88,8 +88,7 @@ fn uses_store(conn: &mut AnyConn, expected: &str) -> QueryResult<bool> {
 
 /// Whether a transaction is open, to Diesel and to the engine.
 ///
-/// SQLite can roll back without Diesel's knowledge, for example when the disk is full. Each later statement would then
-/// be committed at once.
+/// Diesel still counts a transaction that SQLite has rolled back by itself, for example when the disk is full.
 fn is_in_transaction(conn: &mut AnyConn) -> QueryResult<bool> {
     let status = Transactions::transaction_manager_status_mut(conn);
     Ok(status.transaction_depth()?.is_some() && is_engine_in_transaction(conn)?)

@@ -138,10 +138,11 @@ impl DiffRange {
         let paths = files.iter().filter_map(|file| Some(file.paths.last()?.as_os_str()));
         let output = self.git.run(words.chain(paths))?;
         let answers: Vec<&OsStr> = fields(&output).collect();
+        let (answers, _) = answers.as_chunks();
         let values: HashMap<&OsStr, bool> = answers
-            .chunks_exact(3)
-            .filter(|answer| answer[2] != "unspecified")
-            .map(|answer| (answer[0], answer[2] != "unset" && answer[2] != "false"))
+            .iter()
+            .filter(|&&[_, _, value]| value != "unspecified")
+            .map(|&[path, _, value]| (path, value != "unset" && value != "false"))
             .collect();
         for file in files {
             let value = file.paths.last().and_then(|path| values.get(path.as_os_str()));
@@ -168,6 +169,6 @@ impl DiffRange {
         let git = self.git.clone().variable("GIT_LITERAL_PATHSPECS", "1");
         let read = read_patch(&git, self.arguments(&words, &paths), limit);
         let (patch, is_cut) = read.map_err(|error| error.to_string())?;
-        Ok((String::from_utf8_lossy(&patch).into_owned(), is_cut))
+        Ok((String::from_utf8_lossy_owned(patch), is_cut))
     }
 }

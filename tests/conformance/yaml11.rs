@@ -26,7 +26,10 @@ pub(crate) fn read(text: &str) -> Result<Yaml, String> {
     let content = events.filter(|event| {
         !matches!(
             event,
-            Event::StreamStart | Event::StreamEnd | Event::DocumentStart(..) | Event::DocumentEnd
+            Event::StreamStart { .. }
+                | Event::StreamEnd { .. }
+                | Event::DocumentStart { .. }
+                | Event::DocumentEnd { .. }
         )
     });
     let mut reader = Reader { events: content.peekable(), anchors: HashMap::new() };
@@ -48,20 +51,20 @@ struct Reader<'a, I: Iterator<Item = Event<'a>>> {
 impl<'a, I: Iterator<Item = Event<'a>>> Reader<'a, I> {
     fn node(&mut self) -> Result<Yaml, String> {
         let (anchor, value) = match self.events.next().ok_or("the events end early")? {
-            Event::Alias(anchor) => {
+            Event::Alias { anchor_id: anchor, .. } => {
                 return self.anchors.get(&anchor).cloned().ok_or("unknown alias".to_owned());
             }
-            Event::Scalar(text, style, anchor, tag) => {
+            Event::Scalar { value: text, style, anchor_id: anchor, tag, .. } => {
                 (anchor, scalar(&text, style, tag.as_deref()))
             }
-            Event::SequenceStart(_, anchor, _) => {
+            Event::SequenceStart { anchor_id: anchor, .. } => {
                 let mut items = Vec::new();
-                while !self.at(&Event::SequenceEnd) {
+                while !self.at_end() {
                     items.push(self.node()?);
                 }
                 (anchor, Yaml::List(items))
             }
-            Event::MappingStart(_, anchor, _) => (anchor, self.mapping()?),
+            Event::MappingStart { anchor_id: anchor, .. } => (anchor, self.mapping()?),
             other => return Err(format!("unexpected {other:?}")),
         };
         if anchor != 0 {
@@ -73,10 +76,10 @@ impl<'a, I: Iterator<Item = Event<'a>>> Reader<'a, I> {
     fn mapping(&mut self) -> Result<Yaml, String> {
         let mut own = BTreeMap::new();
         let mut merged = Vec::new();
-        while !self.at(&Event::MappingEnd) {
+        while !self.at_end() {
             let plain_merge = matches!(
                 self.events.peek(),
-                Some(Event::Scalar(text, ScalarStyle::Plain, ..)) if text == "<<"
+                Some(Event::Scalar { value, style: ScalarStyle::Plain { .. }, .. }) if value == "<<"
             );
             let key = self.node()?;
             let value = self.node()?;
@@ -97,14 +100,17 @@ impl<'a, I: Iterator<Item = Event<'a>>> Reader<'a, I> {
         Ok(Yaml::Map(own))
     }
 
-    fn at(&mut self, end: &Event<'_>) -> bool {
-        self.events.next_if(|event| event == end).is_some()
+    fn at_end(&mut self) -> bool {
+        let is_end = |event: &Event<'_>| {
+            matches!(event, Event::SequenceEnd { .. } | Event::MappingEnd { .. })
+        };
+        self.events.next_if(is_end).is_some()
     }
 }
 
 fn scalar(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Yaml {
     match tag.map(Tag::suffix) {
-        None if style == ScalarStyle::Plain => resolve(text),
+        None if matches!(style, ScalarStyle::Plain { .. }) => resolve(text),
         Some("null") => Yaml::Null,
         Some("int" | "bool") => resolve(text),
         Some("float") => text.parse().map_or_else(|_| resolve(text), float),

@@ -80,8 +80,8 @@ fn a_foreign_web_page_cannot_submit() {
     let body = command("echo", &[]).to_string();
     let here = "Host: 127.0.0.1\r\n";
     for (headers, status) in [
-        (format!("{here}Content-Type: text/plain\r\n"), 400),
-        (here.to_owned(), 400),
+        (format!("{here}Content-Type: text/plain\r\n"), 415),
+        (here.to_owned(), 415),
         ("Host: evil.test\r\nContent-Type: application/json\r\n".to_owned(), 404),
         (format!("{here}Content-Type: application/json\r\n"), 201),
     ] {

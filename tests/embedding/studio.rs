@@ -88,10 +88,10 @@ impl Drop for Studio {
     }
 }
 
-/// `cargo test` builds the examples beside the tests: `debug/examples/http_server` for `debug/deps/suite-...`.
+/// `cargo test` builds the examples beside the program, such as `debug/examples/http_server`.
 pub(crate) fn example(name: &str) -> PathBuf {
-    let test = std::env::current_exe().unwrap();
-    let example = test.parent().unwrap().with_file_name("examples").join(name);
+    let program = PathBuf::from(env!("CARGO_BIN_EXE_leasehold"));
+    let example = program.with_file_name("examples").join(name);
     assert!(
         example.is_file(),
         "{} is not there: run `cargo test`, or `cargo build --examples` before this test alone",

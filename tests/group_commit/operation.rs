@@ -149,8 +149,7 @@ fn fail(conn: &mut AnyConn) -> QueryResult<()> {
 fn fill_up(conn: &mut AnyConn) -> QueryResult<()> {
     conn.batch_execute("PRAGMA max_page_count = 1")?;
     let full = conn.batch_execute(TOO_MUCH);
-    conn.batch_execute("PRAGMA max_page_count = 1000000")?;
-    full
+    full.and(conn.batch_execute("PRAGMA max_page_count = 1000000"))
 }
 
 fn disconnect(conn: &mut AnyConn) -> QueryResult<()> {

@@ -20,8 +20,10 @@ def compiler_flags():
     for message in map(json.loads, Path(os.environ["ARTIFACTS"]).read_text().splitlines()):
         flags += [f"-L{path}" for path in message.get("linked_paths", [])]
         for file in message.get("filenames", []):
-            if file.endswith(".rlib") and message["target"]["name"] in CRATES:
-                flags += [f"--extern={message['target']['name']}={file}", f"-Ldependency={Path(file).parent}"]
+            if file.endswith((".rlib", ".so")):
+                flags.append(f"-Ldependency={Path(file).parent}")
+            if file.endswith((".rlib", ".rmeta")) and message["target"]["name"] in CRATES:
+                flags.append(f"--extern={message['target']['name']}={file}")
     return flags
 
 

@@ -215,15 +215,20 @@ fn statements(events: Vec<Event>) -> impl Iterator<Item = String> {
 
 fn explain_sqlite(place: &Place, statement: &str) -> Vec<String> {
     use diesel::RunQueryDsl;
-    use diesel::sql_types::Text;
+    use diesel::sql_types::{Nullable, Text};
     #[derive(diesel::QueryableByName)]
     struct Line {
         #[diesel(sql_type = Text)]
         detail: String,
     }
     let Raw::Sqlite(mut conn) = place.raw() else { unreachable!() };
-    let lines: Vec<Line> =
-        diesel::sql_query(format!("EXPLAIN QUERY PLAN {statement}")).load(&mut conn).unwrap();
+    // Diesel needs a value for each parameter. With a plus sign, the plan does not depend on it.
+    let generic = statement.replace('?', "+?");
+    let mut query = diesel::sql_query(format!("EXPLAIN QUERY PLAN {generic}")).into_boxed();
+    for _ in statement.matches('?') {
+        query = query.bind::<Nullable<Text>, _>(None::<String>);
+    }
+    let lines: Vec<Line> = query.load(&mut conn).unwrap();
     lines.into_iter().map(|line| line.detail).collect()
 }
 

@@ -313,7 +313,7 @@ impl Seen {
         let read = |stream| {
             let (bytes, _) = dir.last_bytes(stream, END).unwrap_or_default();
             let tail = bytes[bytes.len().saturating_sub(StoredOutput::BYTES)..].to_vec();
-            (String::from_utf8_lossy(&bytes).into_owned(), tail)
+            (String::from_utf8_lossy_owned(bytes), tail)
         };
         let (stdout, stdout_tail) = read(LogStream::Stdout);
         let (stderr, stderr_tail) = read(LogStream::Stderr);

@@ -1,6 +1,5 @@
 //! Records an attempt's quota usage and payer, while it runs and again before its slot is freed.
 
-use std::convert::Infallible;
 use std::future::pending;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
@@ -34,11 +33,11 @@ const MAX_INTERVAL: Duration = Duration::from_secs(30);
 const TAIL: u64 = 256 << 10;
 
 /// Polls a running attempt, so that other tasks need not wait for its end to learn the usage.
-pub(super) async fn watch(services: &Services, attempt: &Attempt) -> Infallible {
+pub(super) async fn watch(services: &Services, attempt: &Attempt) -> ! {
     let mut interval = MIN_INTERVAL;
     sleep(interval).await;
     let Some(task) = services.read(|| find_task(attempt.task_id.clone())).await else {
-        return pending().await;
+        pending().await
     };
     let stored = services.read(|| find_settings(task.id.clone())).await;
     let settings = stored.and_then(|stored| stored.settings.ok()).unwrap_or_default();

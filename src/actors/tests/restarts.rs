@@ -17,7 +17,7 @@ fn panic_before_write(name: &'static str) -> (Arc<AtomicU32>, TestHook) {
     let armed = left.clone();
     let test_hook: TestHook = Arc::new(move |write, _| {
         let take = |left: u32| left.checked_sub(1);
-        if write == name && armed.fetch_update(Ordering::SeqCst, Ordering::SeqCst, take).is_ok() {
+        if write == name && armed.try_update(Ordering::SeqCst, Ordering::SeqCst, take).is_ok() {
             panic!("armed: {name}");
         }
     });
@@ -81,7 +81,7 @@ impl ActorPanics {
     fn on_message(&self, actor: &'static str) {
         let armed = *self.actor.lock().unwrap() == actor;
         let take = |left: u32| left.checked_sub(1);
-        if armed && self.left.fetch_update(Ordering::SeqCst, Ordering::SeqCst, take).is_ok() {
+        if armed && self.left.try_update(Ordering::SeqCst, Ordering::SeqCst, take).is_ok() {
             panic!("armed: {actor}");
         }
     }

@@ -1,6 +1,5 @@
 //! `--follow` of the verbs that queue a task.
 
-use std::convert::Infallible;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -59,7 +58,7 @@ async fn print(queue: &Queue, id: &str, log: &Log) -> Result<(), Failure> {
 }
 
 /// Explains the silence before a start time, a dependency or a retry.
-async fn report_delays(queue: &Queue, id: &str) -> Infallible {
+async fn report_delays(queue: &Queue, id: &str) -> ! {
     let mut reported = None;
     loop {
         tokio::time::sleep(Duration::from_secs(1)).await;

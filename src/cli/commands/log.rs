@@ -403,7 +403,7 @@ async fn newest(queue: &Queue) -> Result<Run, Failure> {
     let Some(task) = tasks.into_iter().next() else {
         return Err(Failure::Refused("no tasks; queue one with `leasehold add -- CMD`".into()));
     };
-    failure::say(&format!("output of {}: {}", &task.id, harmless(&command_of(&task))));
+    failure::say(&format!("output of {}: {}", task.id, harmless(&command_of(&task))));
     Ok(task)
 }
 

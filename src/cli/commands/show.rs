@@ -290,7 +290,7 @@ fn facts(
         && (task.id == work.task || work.state == WorkState::Dropped);
     lines([
         ("name", summary.name.clone()),
-        ("status", Some(task.status.clone()).filter(|_| !is_told)),
+        ("status", (!is_told).then(|| task.status.clone())),
         ("reason", waits_for.or_else(outcome).filter(|_| !is_told && !is_waiting_work)),
         ("command", Some(command_of(task))),
         (

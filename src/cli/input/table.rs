@@ -10,7 +10,7 @@ use leasehold::types::MAX_BATCH_TASKS;
 
 use super::rows::{MAX_COLUMNS, Rows, TOO_LONG, TOO_WIDE, check_count};
 
-const SEPARATORS: [u8; 4] = [b',', b'\t', b';', b'|'];
+const SEPARATORS: [u8; 4] = *b",\t;|";
 /// How many records are searched for the header and compared with it.
 const SAMPLE: usize = 50;
 /// How much text is read with each separator, to choose one.

@@ -292,7 +292,7 @@ pub fn dumps<T: Serialize + ?Sized>(value: &T) -> String {
     let written = value.serialize(&mut serializer);
     assert!(written.is_ok(), "what is stored always serializes into memory");
     // The formatter writes ASCII only, so nothing is lost here.
-    String::from_utf8_lossy(&out).into_owned()
+    String::from_utf8_lossy_owned(out)
 }
 
 /// The length of a string in [`dumps`], without its quotes.

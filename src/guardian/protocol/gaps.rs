@@ -56,8 +56,9 @@ impl Gaps {
     pub(crate) fn to_table(&self) -> [u8; TABLE_BYTES] {
         let mut table = [0; TABLE_BYTES];
         let numbers = self.all().iter().flatten().map(|number| number.to_le_bytes());
-        for (place, bytes) in table.chunks_exact_mut(8).zip([MAGIC].into_iter().chain(numbers)) {
-            place.copy_from_slice(&bytes);
+        let (places, _) = table.as_chunks_mut();
+        for (place, bytes) in places.iter_mut().zip([MAGIC].into_iter().chain(numbers)) {
+            *place = bytes;
         }
         table
     }

@@ -125,8 +125,8 @@ impl Message {
     pub(crate) fn to_bytes(self) -> [u8; FRAME] {
         let mut bytes = [0; FRAME];
         let mut put = |words: &[u64]| {
-            for (place, word) in bytes.chunks_exact_mut(8).zip(words) {
-                place.copy_from_slice(&word.to_le_bytes());
+            for (place, word) in bytes.as_chunks_mut().0.iter_mut().zip(words) {
+                *place = word.to_le_bytes();
             }
         };
         match self {
@@ -177,8 +177,8 @@ impl Message {
     /// Returns `None` for a message that this version does not know.
     pub(crate) fn from_bytes(bytes: &[u8; FRAME]) -> Option<Self> {
         let mut words = [0; FRAME / 8];
-        for (word, place) in words.iter_mut().zip(bytes.chunks_exact(8)) {
-            *word = u64::from_le_bytes(place.try_into().ok()?);
+        for (word, place) in words.iter_mut().zip(bytes.as_chunks().0) {
+            *word = u64::from_le_bytes(*place);
         }
         let pid = |word| u32::try_from(word).unwrap_or(0);
         let [kind, a, b, c, d, e, f, g, h, i, j, k, l, ..] = words;

@@ -2,6 +2,8 @@
 //!
 //! lionagi launches the same tasks, so both must put the same words on the command line.
 
+use unicode_general_category::get_general_category;
+
 use crate::domain::json::{Number, Value};
 
 /// The text of `str(value)` in Python.
@@ -127,10 +129,9 @@ fn string_repr(text: &str) -> String {
     out
 }
 
-/// Rust escapes the characters that Python calls not printable. It also escapes a combining mark at
-/// the start of a string, so a letter goes first.
+/// Python prints the space, and every character outside the Unicode categories "Other" and "Separator".
 fn is_printable(c: char) -> bool {
-    matches!(c, '\'' | '"') || String::from_iter(['a', c]).escape_debug().count() == 2
+    c == ' ' || !get_general_category(c).abbreviation().starts_with(['C', 'Z'])
 }
 
 #[cfg(test)]

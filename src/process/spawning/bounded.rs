@@ -68,7 +68,7 @@ impl Bounded {
             if let Some(status) = status {
                 return match is_late {
                     true => Err(io::ErrorKind::TimedOut.into()),
-                    false => Ok((status, String::from_utf8_lossy(&output).into_owned())),
+                    false => Ok((status, String::from_utf8_lossy_owned(output))),
                 };
             }
             if is_late {

@@ -1,6 +1,5 @@
 //! Starts a task's process, and sets it up for its program.
 
-use std::convert::Infallible;
 use std::ffi::CString;
 use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd, RawFd};
 
@@ -120,7 +119,7 @@ impl Launch {
     }
 
     /// Returns only when the program could not be executed.
-    fn become_task(&self, standard: [RawFd; 3], guardian: Pid) -> Result<Infallible, Failed> {
+    fn become_task(&self, standard: [RawFd; 3], guardian: Pid) -> Result<!, Failed> {
         setsid().map_err(at(StartStep::TASK))?;
         os::die_with_parent().map_err(at(StartStep::TASK))?;
         // The guardian may have died before the death signal was set.

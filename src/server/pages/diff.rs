@@ -168,8 +168,8 @@ fn first_lines(
         let lines =
             section_of(&sections, each).map(|section| &section.hunks).filter(is_complete)?;
         let url = &file::url(url, each, hides_whitespace);
-        Some((index, Code { lines, gap: None, shows_all: true, coloured: None, url }.render()))
-            .filter(|_| lines.len() <= MAX_INLINE_LINES)
+        let code = Code { lines, gap: None, shows_all: true, coloured: None, url };
+        (lines.len() <= MAX_INLINE_LINES).then(|| (index, code.render()))
     };
     Ok(indexes.into_iter().zip(files).filter_map(render).collect())
 }

@@ -4,7 +4,9 @@ use diesel::connection::{Connection, SimpleConnection};
 use diesel::result::Error as DieselError;
 use diesel::{QueryResult, RunQueryDsl, SqliteConnection};
 
-use super::engine::{AnyConn, LONGEST_WAIT, TxError, is_idle, write_tx};
+use super::engine::{
+    AnyConn, LONGEST_WAIT, TxError, begin, is_engine_in_transaction, is_idle, write_tx,
+};
 use super::inspect::{Inspection, Verdict};
 use super::migrate::migrate;
 
@@ -51,6 +53,17 @@ fn the_body_does_not_run_without_a_transaction() {
     });
     assert!(matches!(result, Err(TxError::NotBegun(_))), "{result:?}");
     assert!(!ran.get());
+}
+
+#[test]
+fn a_transaction_that_a_failed_statement_has_ended_is_not_open() {
+    let mut conn = memory();
+    conn.batch_execute("CREATE TABLE t (x UNIQUE)").unwrap();
+    begin(&mut conn, LONGEST_WAIT).unwrap();
+    conn.batch_execute("INSERT INTO t VALUES (1), (1)").unwrap_err();
+    assert_eq!(is_engine_in_transaction(&mut conn), Ok(true));
+    conn.batch_execute("INSERT OR ROLLBACK INTO t VALUES (1), (1)").unwrap_err();
+    assert_eq!(is_engine_in_transaction(&mut conn), Ok(false));
 }
 
 /// SQLite rolls back by itself when the disk is full. This must never count as a commit.

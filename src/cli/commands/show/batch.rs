@@ -80,7 +80,7 @@ pub(super) async fn show(
     let facts = lines([
         ("batch", Some(batch.name.clone())),
         ("status", Some(batch.status_in_words().into())),
-        ("progress", Some(batch.progress()).filter(|_| !batch.has_ended())),
+        ("progress", (!batch.has_ended()).then(|| batch.progress())),
         ("tasks", Some(batch.outcomes())),
         ("waiting", why),
         ("command", Some(batch.description.clone())),

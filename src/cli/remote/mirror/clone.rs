@@ -73,8 +73,9 @@ pub(crate) fn serve(
             Step::Commits(path) => {
                 let of_path = offer.submodules.iter().filter(|(known, _)| *known == path);
                 let offered: Vec<String> = of_path.map(|(_, commit)| commit.clone()).collect();
-                let path = Some(path).filter(|_| !offered.is_empty());
-                let path = path.ok_or(io::ErrorKind::PermissionDenied)?;
+                if offered.is_empty() {
+                    return Err(io::Error::from(io::ErrorKind::PermissionDenied));
+                }
                 objects::send(&Repo(git.0.join(path)), &mut channel, &offered, &[])?;
             }
             Step::File(path) if offer.files.contains_key(&path) => {

@@ -92,9 +92,10 @@ pub(crate) fn committed_versions(root: &Path) -> io::Result<BTreeMap<PathBuf, St
     }
     let raw = repo.list(&["diff-index", "-z", "--no-renames", "--diff-filter=M", "HEAD", "--"])?;
     // Such as `:100644 100644 3f2a… 0000… M`, and then the path.
-    let version =
-        |pair: &[String]| Some((PathBuf::from(&pair[1]), pair[0].split(' ').nth(2)?.into()));
-    Ok(raw.chunks_exact(2).filter_map(version).collect())
+    let version = |[change, path]: &[String; 2]| {
+        Some((PathBuf::from(path), change.split(' ').nth(2)?.into()))
+    };
+    Ok(raw.as_chunks().0.iter().filter_map(version).collect())
 }
 
 /// Whether somebody has committed or stashed something in a checkout that no laptop has sent.

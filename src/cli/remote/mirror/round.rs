@@ -341,10 +341,9 @@ fn changes_in_the_way(git: &Repo, commit: &str) -> io::Result<(String, Vec<Strin
     let raw = git.list(&["diff-tree", "-r", "-z", "--no-renames", HEAD, commit])?;
     let mut files = Vec::new();
     let mut different = Vec::new();
-    for pair in raw.chunks_exact(2).filter(|pair| changed.contains(&pair[1])) {
+    for [change, path] in raw.as_chunks().0.iter().filter(|[_, path]| changed.contains(path)) {
         // Such as `:000000 100644 0000… 3f2a… A`.
-        let fields = Vec::from_iter(pair[0].split(' '));
-        let path = &pair[1];
+        let fields = Vec::from_iter(change.split(' '));
         let is_file = git.0.join(path).is_file() && !path.contains('\n') && !path.starts_with('"');
         match fields[..] {
             [_, mode, _, blob, _] if is_file => files.push((path.clone(), mode, blob)),

@@ -93,5 +93,5 @@ pub(super) fn send(mut output: File, mut channel: Channel, has_exited: &AtomicBo
         }
     }
     channel.finish();
-    String::from_utf8_lossy(&kept).into_owned()
+    String::from_utf8_lossy_owned(kept)
 }

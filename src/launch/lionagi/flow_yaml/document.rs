@@ -1,5 +1,6 @@
 //! A YAML document with one mapping, as a list of parser events.
 
+use std::mem::discriminant;
 use std::ops::Range;
 
 use granit_parser::{Event, Options, Parser, ScalarStyle, StructureStyle, Tag, options};
@@ -28,13 +29,15 @@ impl<'a> Document<'a> {
         for item in Parser::new_from_str_with_options(text, parser_options()) {
             let (event, span) = item.ok()?;
             match event {
-                Event::DocumentStart(..) => documents += 1,
-                Event::Alias(_)
-                | Event::Scalar(..)
-                | Event::SequenceStart(..)
-                | Event::SequenceEnd
-                | Event::MappingStart(..)
-                | Event::MappingEnd => nodes.push(Node { event, start: span.byte_range()?.start }),
+                Event::DocumentStart { .. } => documents += 1,
+                Event::Alias { .. }
+                | Event::Scalar { .. }
+                | Event::SequenceStart { .. }
+                | Event::SequenceEnd { .. }
+                | Event::MappingStart { .. }
+                | Event::MappingEnd { .. } => {
+                    nodes.push(Node { event, start: span.byte_range()?.start })
+                }
                 _ => {}
             }
         }
@@ -45,19 +48,23 @@ impl<'a> Document<'a> {
     /// Whether `edited` is this document with this model.
     pub(crate) fn is_with_model(&self, edited: &str, model: &str) -> bool {
         Document::read(edited).is_some_and(|edited| {
-            edited.has_model(model) && edited.without_model() == self.without_model()
+            let before = self.without_model();
+            let after = edited.without_model();
+            edited.has_model(model)
+                && before.len() == after.len()
+                && before.into_iter().zip(after).all(|(before, after)| is_same(before, after))
         })
     }
 
     /// Whether the last `model` of the root has this value. A key that is an alias could be another
     /// `model`.
     fn has_model(&self, model: &str) -> bool {
-        let value = Event::Scalar(model.into(), ScalarStyle::DoubleQuoted, 0, None);
+        let value = Event::new_scalar(model.into(), ScalarStyle::double_quoted(), 0, None);
         let may_be_model = |entry: &Range<usize>| {
-            self.is_model(entry.start) || matches!(self.nodes[entry.start].event, Event::Alias(_))
+            self.is_model(entry.start) || self.nodes[entry.start].event.is_alias()
         };
         self.entries().into_iter().rfind(may_be_model).is_some_and(|entry| {
-            self.is_model(entry.start) && self.nodes[entry.start + 1].event == value
+            self.is_model(entry.start) && is_same(&self.nodes[entry.start + 1].event, &value)
         })
     }
 
@@ -71,7 +78,7 @@ impl<'a> Document<'a> {
     pub(crate) fn is_flow(&self) -> bool {
         matches!(
             self.nodes.first().map(|node| &node.event),
-            Some(Event::MappingStart(StructureStyle::Flow, ..))
+            Some(Event::MappingStart { style: StructureStyle::Flow, .. })
         )
     }
 
@@ -113,8 +120,10 @@ impl<'a> Document<'a> {
         let mut depth = 0_usize;
         for (offset, node) in self.nodes[index..].iter().enumerate() {
             match node.event {
-                Event::SequenceStart(..) | Event::MappingStart(..) => depth += 1,
-                Event::SequenceEnd | Event::MappingEnd => depth = depth.saturating_sub(1),
+                Event::SequenceStart { .. } | Event::MappingStart { .. } => depth += 1,
+                Event::SequenceEnd { .. } | Event::MappingEnd { .. } => {
+                    depth = depth.saturating_sub(1)
+                }
                 _ => {}
             }
             if depth == 0 {
@@ -126,8 +135,8 @@ impl<'a> Document<'a> {
 
     fn is_model(&self, index: usize) -> bool {
         match &self.nodes[index].event {
-            Event::Scalar(text, _, _, tag) => {
-                text == "model" && tag.as_deref().is_none_or(|tag| is_one_of(tag, &["str"]))
+            Event::Scalar { value, tag, .. } => {
+                value == "model" && tag.as_deref().is_none_or(|tag| is_one_of(tag, &["str"]))
             }
             _ => false,
         }
@@ -135,7 +144,7 @@ impl<'a> Document<'a> {
 
     fn is_loadable(&self) -> bool {
         let root_is_mapping = match self.nodes.first().map(|node| &node.event) {
-            Some(Event::MappingStart(_, _, tag)) => {
+            Some(Event::MappingStart { tag, .. }) => {
                 tag.as_deref().is_none_or(|tag| is_one_of(tag, &["map"]))
             }
             _ => false,
@@ -151,10 +160,12 @@ impl<'a> Document<'a> {
         let mut collections = Vec::new();
         for Node { event, .. } in &self.nodes {
             let (collection, frame) = match event {
-                Event::SequenceStart(_, anchor, _) => (Some(*anchor), None),
-                Event::MappingStart(_, anchor, _) => (Some(*anchor), Some(true)),
-                Event::Alias(anchor) => (collections.contains(anchor).then_some(*anchor), None),
-                Event::Scalar(..) => (None, None),
+                Event::SequenceStart { anchor_id, .. } => (Some(*anchor_id), None),
+                Event::MappingStart { anchor_id, .. } => (Some(*anchor_id), Some(true)),
+                Event::Alias { anchor_id, .. } => {
+                    (collections.contains(anchor_id).then_some(*anchor_id), None)
+                }
+                Event::Scalar { .. } => (None, None),
                 _ => {
                     open.pop();
                     continue;
@@ -166,7 +177,7 @@ impl<'a> Document<'a> {
                 }
                 *key_is_next = !*key_is_next;
             }
-            if matches!(event, Event::SequenceStart(..) | Event::MappingStart(..)) {
+            if matches!(event, Event::SequenceStart { .. } | Event::MappingStart { .. }) {
                 collections.extend(collection.filter(|anchor| *anchor != 0));
                 open.push(frame);
             }
@@ -185,13 +196,23 @@ fn parser_options() -> Options {
     options
 }
 
+/// Whether two events stand for the same data.
+fn is_same(one: &Event<'_>, other: &Event<'_>) -> bool {
+    discriminant(one) == discriminant(other)
+        && one.anchor_id() == other.anchor_id()
+        && one.alias_id() == other.alias_id()
+        && one.tag() == other.tag()
+        && one.scalar().map(|(text, style)| (text, style.kind()))
+            == other.scalar().map(|(text, style)| (text, style.kind()))
+}
+
 fn has_known_tag(event: &Event<'_>) -> bool {
     const SCALARS: [&str; 8] =
         ["str", "null", "bool", "int", "float", "binary", "timestamp", "merge"];
     match event {
-        Event::Scalar(_, _, _, Some(tag)) => is_one_of(tag, &SCALARS),
-        Event::SequenceStart(_, _, Some(tag)) => is_one_of(tag, &["seq", "omap", "pairs"]),
-        Event::MappingStart(_, _, Some(tag)) => is_one_of(tag, &["map", "set"]),
+        Event::Scalar { tag: Some(tag), .. } => is_one_of(tag, &SCALARS),
+        Event::SequenceStart { tag: Some(tag), .. } => is_one_of(tag, &["seq", "omap", "pairs"]),
+        Event::MappingStart { tag: Some(tag), .. } => is_one_of(tag, &["map", "set"]),
         _ => true,
     }
 }

@@ -123,7 +123,7 @@ fn lines(listing: &Listing, file: &DiffFile, read: &Read, wanted: &Wanted, url: 
     let hunks = section_of(&sections, file).map_or(&[][..], |section| &section.hunks);
     // The whole file is one hunk, whose header says nothing.
     let lines = hunks.get(usize::from(read.is_whole)..).unwrap_or_default();
-    let coloured = Some(file.change.path.as_str()).filter(|_| !wanted.plain && !file.is_generated);
+    let coloured = (!wanted.plain && !file.is_generated).then_some(file.change.path.as_str());
     let gap = wanted.to.map(|to| wanted.from..to);
     let ignores_whitespace = wanted.hide_whitespace && !listing.is_stored();
     let note = match () {

@@ -77,8 +77,9 @@ pub(super) fn requirements(file: &Path) -> Vec<String> {
         }
         "setup.py" => {
             let parts: Vec<&str> = list.split(['"', '\'']).collect();
-            let pairs = parts.chunks_exact(2).take_while(|pair| !pair[0].contains([']', ')']));
-            pairs.map(|pair| pair[1].into()).collect()
+            let (pairs, _) = parts.as_chunks();
+            let listed = pairs.iter().take_while(|[before, _]| !before.contains([']', ')']));
+            listed.map(|&[_, quoted]| quoted.into()).collect()
         }
         "setup.cfg" => list
             .lines()
