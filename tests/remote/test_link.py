@@ -48,12 +48,14 @@ class OutageTest(LinkTest):
 
     def test_commands_that_wait_outlast_one_that_gives_up(self):
         leasehold("add", "--worktree", "--name", "held", f"echo before; {HOLD}; touch file; echo after")
-        wait, log = Process("wait", "held"), Process("log", "-f", "held")
+        wait = Process("wait", "held")
+        # Before the others start, since they may never leave the link idle.
+        self.until_waiting(wait)
+        log = Process("log", "-f", "held")
         add = Process("add", "-f", f"echo before; {HOLD}; echo after; exit 7")
         watch, dashboard = Terminal("--watch"), Process("open", "--no-browser", "held")
         for process, text in (log, "before"), (add, "before"), (watch, "held"), (dashboard, "/sign-in/"):
             process.until_printed(text)
-        self.until_waiting(wait)
         self.link.cut()
         outlasted = time.monotonic() + GIVES_UP_WITHIN
         release()
