@@ -28,9 +28,7 @@ use super::engine::{
     lock_keys, write_and_announce,
 };
 use super::erased::with_stand_ins;
-use super::error::{
-    StoreError, is_connection_lost, is_read_only_session, is_transaction_victim, is_unnamed,
-};
+use super::error::{StoreError, is_connection_lost, is_read_only_session, is_transaction_victim};
 use super::files::pin::Pin;
 use super::inspect::Verdict;
 #[cfg(feature = "postgres")]
@@ -253,8 +251,8 @@ impl Store {
 
     /// Runs `body` in a write transaction.
     ///
-    /// The body runs again after a deadlock or a serialization conflict, and after errors of PostgreSQL that may be
-    /// one. If the connection is lost before the commit or is read-only, the body runs once more on a new connection.
+    /// The body runs again after a deadlock or a serialization conflict. If the connection is lost before the commit
+    /// or is read-only, the body runs once more on a new connection.
     pub(super) fn in_transaction(
         &mut self,
         patience: Duration,
@@ -280,14 +278,6 @@ impl Store {
                 }
                 Err(TxError::Undone(error) | TxError::AtCommit(error, _))
                     if is_transaction_victim(&error) && tries < VICTIM_TRIES =>
-                {
-                    tries += 1;
-                }
-                Err(TxError::Undone(error))
-                    if self.is_postgres()
-                        && is_unnamed(&error)
-                        && tries < VICTIM_TRIES
-                        && began.elapsed() < stretched(LONGEST_WAIT) =>
                 {
                     tries += 1;
                 }

@@ -239,7 +239,7 @@ impl StoreError {
 
     /// Converts an error of Diesel.
     ///
-    /// Diesel hides SQLite's result codes and most SQLSTATEs, so this reads the message. PostgreSQL may translate it.
+    /// Diesel hides SQLite's result codes, and the SQLSTATE of a failed migration, so this also reads the message.
     pub(crate) fn from_diesel(store: &str, doing: &'static str, source: DieselError) -> StoreError {
         let store = store.to_owned();
         let detail = one_line(&source.to_string());
@@ -250,7 +250,10 @@ impl StoreError {
             StoreError::Restored { store, owner: owner.clone(), statement: statement.clone() }
         } else if is_busy(&source) {
             StoreError::Busy { store }
-        } else if says("database or disk is full") || says("No space left on device") {
+        } else if has_state(&source, &[DISK_FULL])
+            || says("database or disk is full")
+            || says("No space left on device")
+        {
             StoreError::Full { store }
         } else if is_read_only_session(&source) {
             StoreError::NoPrimary { store, detail }
@@ -289,22 +292,25 @@ impl StoreError {
 pub(crate) fn is_transaction_victim(error: &DieselError) -> bool {
     match error {
         DieselError::DatabaseError(DatabaseErrorKind::SerializationFailure, _) => true,
-        DieselError::DatabaseError(_, info) => info.message().contains("deadlock detected"),
         // Diesel wraps the errors of migrations.
         DieselError::QueryBuilderError(wrapped) => {
             wrapped.to_string().contains("deadlock detected")
         }
-        _ => false,
+        _ => has_state(error, &[DEADLOCK]),
     }
 }
 
-/// Whether the error of PostgreSQL is not recognized. It can be a deadlock: Diesel hides that SQLSTATE, and the text
-/// may be translated.
-pub(crate) fn is_unnamed(error: &DieselError) -> bool {
-    matches!(error, DieselError::DatabaseError(DatabaseErrorKind::Unknown, _))
-        && !is_busy(error)
-        && !is_connection_lost(error)
-        && unencodable(error).is_none()
+const DEADLOCK: &str = "40P01";
+const DISK_FULL: &str = "53100";
+/// The wait for a lock or the whole statement took too long.
+const TIMEOUTS: [&str; 2] = ["55P03", "57014"];
+/// The server ended the session: for a shutdown, after a crash, or because it was idle outside or inside a transaction.
+const SESSION_ENDS: [&str; 4] = ["57P01", "57P02", "57P05", "25P03"];
+
+/// Whether PostgreSQL gave one of these SQLSTATEs. Unlike its messages, they are never translated.
+fn has_state(error: &DieselError, states: &[&str]) -> bool {
+    let DieselError::DatabaseError(_, info) = error else { return false };
+    info.sqlstate().is_some_and(|state| states.contains(&state.as_str()))
 }
 
 /// The character of a statement that the encoding of the database lacks.
@@ -313,8 +319,8 @@ fn unencodable(error: &DieselError) -> Option<char> {
     rejected_character(info.message())
 }
 
-/// The character that PostgreSQL could not convert, if that is the subject of this message. Diesel hides the SQLSTATE, and the
-/// text may be translated, so this reads only the bytes that it lists.
+/// The character that PostgreSQL could not convert, if that is the subject of this message. The text may be translated, so this
+/// reads only the bytes that it lists.
 fn rejected_character(message: &str) -> Option<char> {
     let words = message.split(|c: char| !c.is_ascii_alphanumeric());
     let bytes = words.filter_map(|word| u8::from_str_radix(word.strip_prefix("0x")?, 16).ok());
@@ -340,7 +346,7 @@ pub(crate) fn is_connection_lost(error: &DieselError) -> bool {
                 "could not receive data",
                 "could not send data",
             ];
-            contains_any(info.message(), &losses)
+            has_state(error, &SESSION_ENDS) || contains_any(info.message(), &losses)
         }
         _ => false,
     }
@@ -349,7 +355,7 @@ pub(crate) fn is_connection_lost(error: &DieselError) -> bool {
 /// Whether a statement timed out. Usually another program holds a lock.
 pub(crate) fn is_busy(error: &DieselError) -> bool {
     let waits = ["database is locked", "database table is locked", "canceling statement due to"];
-    contains_any(&error.to_string(), &waits)
+    has_state(error, &TIMEOUTS) || contains_any(&error.to_string(), &waits)
 }
 
 fn contains_any(message: &str, parts: &[&str]) -> bool {

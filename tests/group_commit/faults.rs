@@ -122,6 +122,27 @@ fn a_full_disk_fails_only_its_own_operation() {
 }
 
 #[test]
+fn errors_of_postgresql_are_recognized_in_any_language() {
+    if !engines().contains(&Engine::Postgres) {
+        return;
+    }
+    let mut bench = TestStore::new(Engine::Postgres);
+    for (state, code) in [
+        ("53100", "store_full"),
+        ("55P03", "store_busy"),
+        ("57014", "store_busy"),
+        ("57P01", "store_unreachable"),
+        ("22012", "store_sql"),
+    ] {
+        let raise = format!(
+            "DO $$ BEGIN RAISE EXCEPTION SQLSTATE '{state}' USING MESSAGE = 'Fehler'; END $$"
+        );
+        let answers = bench.run(&[Op::new(state, Behaviour::Run(raise))]);
+        assert_eq!(answers[0].as_ref().unwrap_err().code(), code, "{state}");
+    }
+}
+
+#[test]
 fn a_hidden_full_disk_fails_only_its_own_operation() {
     // A full disk makes SQLite roll back the whole transaction, with the operations before this one.
     at_each_position(Engine::Sqlite, &Behaviour::HideFull, |answer| answer.is_err());
