@@ -1,5 +1,7 @@
 //! One operation of a batch fails. The others are stored.
 
+use std::time::Duration;
+
 use leasehold::store::StoreError;
 use testkit::places::{Engine, engines};
 
@@ -123,10 +125,9 @@ fn a_full_disk_fails_only_its_own_operation() {
 
 #[test]
 fn errors_of_postgresql_are_recognized_in_any_language() {
-    if !engines().contains(&Engine::Postgres) {
-        return;
-    }
-    let mut bench = TestStore::new(Engine::Postgres);
+    let Some(mut bench) = TestStore::on_postgres() else { return };
+    // A timeout is tried again until the deadline.
+    let patience = Duration::from_millis(200);
     for (state, code) in [
         ("53100", "store_full"),
         ("55P03", "store_busy"),
@@ -137,7 +138,7 @@ fn errors_of_postgresql_are_recognized_in_any_language() {
         let raise = format!(
             "DO $$ BEGIN RAISE EXCEPTION SQLSTATE '{state}' USING MESSAGE = 'Fehler'; END $$"
         );
-        let answers = bench.run(&[Op::new(state, Behaviour::Run(raise))]);
+        let answers = run_all(&mut bench.store, &[Op::new(state, Behaviour::Run(raise))], patience);
         assert_eq!(answers[0].as_ref().unwrap_err().code(), code, "{state}");
     }
 }
