@@ -48,7 +48,9 @@ pub use crate::domain::why::resources::SIZE;
 pub use crate::environment::names::is_agents_variable;
 pub use crate::process::inhibitor::{Inhibitor, SleepLock, has_system_bus};
 pub use crate::process::login::lasting;
-pub use crate::process::signals::of_program::{Deferral, die_of, with_terminal_signals_blocked};
+pub use crate::process::signals::of_program::{
+    Deferral, die_of, with_terminal_signals_blocked, without_losing,
+};
 pub use crate::report::text::wrapped;
 pub use crate::report::work::{joint_advice, mark_of, outdated_check};
 pub use crate::store::meter::{Meter, Reading, Stage};

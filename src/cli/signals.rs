@@ -7,6 +7,7 @@ use std::task::Poll;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use leasehold::internal::without_losing;
 use leasehold::process::signals::is_ignored;
 use rustix::process::{self, getpid, kill_process};
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -19,16 +20,18 @@ use crate::cli::output::logging;
 /// In a shutdown, a supervised worker gets SIGTERM from the system and again from its supervisor, within this time.
 const DUPLICATE_WINDOW: Duration = Duration::from_secs(2);
 
+/// Catches a signal from now on.
+#[expect(clippy::disallowed_methods, reason = "this is its replacement")]
+pub(crate) fn listen(number: process::Signal) -> io::Result<Signal> {
+    without_losing(number, || signal(SignalKind::from_raw(number.as_raw())))
+}
+
 /// Waits for a signal that would end this program.
 pub(crate) fn interrupted() -> io::Result<impl Future<Output = ()>> {
-    let heard = [
-        (process::Signal::INT, SignalKind::interrupt()),
-        (process::Signal::TERM, SignalKind::terminate()),
-        (process::Signal::HUP, SignalKind::hangup()),
-    ]
-    .into_iter()
-    .filter(|(number, _)| !is_ignored(*number));
-    let mut signals = heard.map(|(_, kind)| signal(kind)).collect::<io::Result<Vec<_>>>()?;
+    let heard = [process::Signal::INT, process::Signal::TERM, process::Signal::HUP]
+        .into_iter()
+        .filter(|number| !is_ignored(*number));
+    let mut signals = heard.map(listen).collect::<io::Result<Vec<_>>>()?;
     Ok(poll_fn(move |context| {
         let came = signals.iter_mut().any(|signal| signal.poll_recv(context).is_ready());
         if came { Poll::Ready(()) } else { Poll::Pending }
@@ -108,14 +111,14 @@ impl Signals {
         let hangup = match place.filter(|_| has_terminal) {
             Some(place) => {
                 logging::outlive_terminal(place.log.clone());
-                Some(Hangup { signal: signal(SignalKind::hangup())?, place, alone: None })
+                Some(Hangup { signal: listen(process::Signal::HUP)?, place, alone: None })
             }
             None => None,
         };
         Ok(Signals {
-            interrupt: signal(SignalKind::interrupt())?,
-            terminate: signal(SignalKind::terminate())?,
-            leave: signal(SignalKind::user_defined1())?,
+            interrupt: listen(process::Signal::INT)?,
+            terminate: listen(process::Signal::TERM)?,
+            leave: listen(process::Signal::USR1)?,
             hangup,
             pending: None,
             is_supervised,

@@ -13,12 +13,13 @@ use leasehold::internal::os::OWN_PROGRAM;
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::io::AsyncReadExt;
 use tokio::process::{Child, ChildStderr, Command};
-use tokio::signal::unix::{self, SignalKind, signal};
+use tokio::signal::unix;
 use tracing::{info, warn};
 
 use super::place::{Place, READY, Starter};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::logging::{self, LogOptions};
+use crate::cli::signals::listen;
 
 /// The option that tells a worker that it has a supervisor.
 pub(crate) const SUPERVISED: &str = "--supervised";
@@ -210,9 +211,9 @@ struct Orders {
 impl Orders {
     fn new() -> io::Result<Orders> {
         Ok(Orders {
-            interrupt: signal(SignalKind::interrupt())?,
-            terminate: signal(SignalKind::terminate())?,
-            leave: signal(SignalKind::user_defined1())?,
+            interrupt: listen(Signal::INT)?,
+            terminate: listen(Signal::TERM)?,
+            leave: listen(Signal::USR1)?,
             last: None,
         })
     }

@@ -1,11 +1,14 @@
 //! Signals to a worker.
 
+use std::path::Path;
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use rustix::process::Signal;
 use testkit::bench::{Bench, Worker, command, on_engines, on_sqlite, sh};
 use testkit::machine;
 use testkit::polling::until;
+use testkit::skips::skip;
 
 use crate::worker::support::until_logged;
 
@@ -162,6 +165,35 @@ fn a_stopped_worker_leaves_no_task_running() {
         }
         assert!(unanswered < 3, "{unanswered} of {} workers got no answer", codes.len());
         println!("{}: exit codes {codes:?}", bench.engine());
+    });
+}
+
+/// strace sends the signal during each system call that reads or sets its handler.
+#[test]
+fn a_worker_obeys_a_signal_that_arrives_while_it_installs_its_handler() {
+    if Command::new("strace").arg("-V").output().is_err() {
+        return skip("a signal during the start: there is no strace");
+    }
+    on_sqlite(|bench| {
+        let traced = |expression: &str, options: &[&str]| {
+            let tracing = "-D -qq -o trace -e signal=none -e trace=rt_sigaction -e".split(' ');
+            let worker = [expression, env!("CARGO_BIN_EXE_leasehold"), "worker"];
+            let mut program = bench.program_at(Path::new("strace"), tracing.chain(worker));
+            program.args(options);
+            Worker::start(program, bench.log_file())
+        };
+        traced("verbose=none", &["--until-empty"]).leaves_with(0);
+        let calls = bench.lines("trace");
+        for name in ["SIGINT", "SIGTERM", "SIGUSR1"] {
+            let numbers = (1..).zip(&calls).filter(|(_, call)| call.contains(name));
+            let ends: Vec<_> = numbers
+                .map(|(number, _)| {
+                    traced(&format!("inject=rt_sigaction:signal={name}:when={number}"), &[]).exit()
+                })
+                .collect();
+            // Before there is a handler, the signal ends the worker at once.
+            assert!(ends.last().is_some_and(|end| end.success()), "{name}: {ends:?}");
+        }
     });
 }
 

@@ -7,7 +7,6 @@ use leasehold::Queue;
 use leasehold::domain::describe::quoted;
 use leasehold::domain::status::Status;
 use rustix::process::{Pid, Signal, kill_process};
-use tokio::signal::unix::{SignalKind, signal};
 
 use super::{parallel, service};
 use crate::cli::args::locks::LockOption;
@@ -21,6 +20,7 @@ use crate::cli::control::{
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::{out, text};
 use crate::cli::place::Place;
+use crate::cli::signals::listen;
 use crate::cli::studio_worker::StudioWorker;
 use crate::cli::unattended::{self, Verdict};
 use crate::cli::web;
@@ -236,7 +236,7 @@ impl Stop {
             out::print("no background worker is running; `leasehold workers` lists others\n")?;
             return Ok(ExitCode::SUCCESS);
         };
-        let mut interrupt = signal(SignalKind::interrupt())?;
+        let mut interrupt = listen(Signal::INT)?;
         let was_stopping = place.is_stopping();
         if !self.now && !self.detach {
             self.warn(store, command, pid, was_stopping).await?;

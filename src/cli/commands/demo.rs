@@ -11,13 +11,14 @@ use leasehold::domain::transition::Principal;
 use leasehold::process::slot::Slot;
 use leasehold::store::{Run, StoreUrl};
 use leasehold::{Handle, NewTask, Queue, Runtime, RuntimeConfig};
+use rustix::process::Signal;
 use tokio::process::{Child, Command};
-use tokio::signal::ctrl_c;
 
 use super::history;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Colour, Column, paint};
+use crate::cli::signals::listen;
 use crate::view::outputs::last_line;
 
 /// How often the progress is looked at.
@@ -188,9 +189,10 @@ impl Demo {
             play(store).await
         } else {
             let stage = Stage { place: &place, queue: Queue::open(&store.to_string())? };
+            let mut interrupt = listen(Signal::INT)?;
             tokio::select! {
                 played = kill_a_worker(&stage) => played,
-                _ = ctrl_c() => stage.clear().await.and_then(|()| Err(interrupted())),
+                _ = interrupt.recv() => stage.clear().await.and_then(|()| Err(interrupted())),
             }
         };
         if let Err(error) = std::fs::remove_dir_all(&place) {
@@ -221,9 +223,10 @@ async fn play(store: StoreUrl) -> Result<(), Failure> {
     let began = Instant::now();
     let runtime = Runtime::start(config)?;
     let handle = runtime.handle();
+    let mut interrupt = listen(Signal::INT)?;
     let played = tokio::select! {
         played = progress(&handle) => played,
-        _ = ctrl_c() => Err(interrupted()),
+        _ = interrupt.recv() => Err(interrupted()),
     };
     drop(runtime);
     played?;

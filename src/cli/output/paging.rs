@@ -1,9 +1,10 @@
 //! Shows a long text in the user's pager.
 
-use tokio::signal::unix::{SignalKind, signal};
+use rustix::process::Signal;
 
 use super::failure::Failure;
 use super::out;
+use crate::cli::signals::listen;
 use crate::cli::user::user;
 
 pub(crate) struct Paging(());
@@ -17,7 +18,7 @@ impl Paging {
     /// Shows the text until the user quits. Returns false if the pager cannot start.
     pub(crate) fn show(&self, text: &str) -> Result<bool, Failure> {
         // These keys are meant for the pager.
-        let _caught = (signal(SignalKind::interrupt())?, signal(SignalKind::quit())?);
+        let _caught = (listen(Signal::INT)?, listen(Signal::QUIT)?);
         user().page(text)
     }
 }

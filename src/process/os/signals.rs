@@ -52,10 +52,11 @@ fn with_blocked<T>(signals: [i32; 2], spawn: impl FnOnce() -> T) -> T {
 }
 
 pub(crate) mod of_program {
+    use std::io;
     use std::sync::atomic::Ordering::SeqCst;
-    use std::sync::atomic::{AtomicI32, AtomicUsize};
+    use std::sync::atomic::{AtomicI32, AtomicU64, AtomicUsize};
 
-    use super::Signal;
+    use rustix::process::{Signal, getpid, kill_process};
 
     static LAST_DEFERRED: AtomicI32 = AtomicI32::new(0);
     static DEFERRED: AtomicUsize = AtomicUsize::new(0);
@@ -90,10 +91,33 @@ pub(crate) mod of_program {
         }
     }
 
+    /// Calls `install`, which gives `signal` Tokio's handler. A signal that arrives meanwhile is sent again afterwards.
+    ///
+    /// For a moment that handler is in place and has no listener. It then only calls the handler that it has replaced.
+    pub fn without_losing<T>(
+        signal: Signal,
+        install: impl FnOnce() -> io::Result<T>,
+    ) -> io::Result<T> {
+        /// One bit for each signal.
+        static ARRIVED: AtomicU64 = AtomicU64::new(0);
+        extern "C" fn note(signal: libc::c_int) {
+            ARRIVED.fetch_or(1 << signal, SeqCst);
+        }
+        if !super::has_action(signal, libc::SIG_DFL) {
+            return install();
+        }
+        set_handler(signal, Some(note));
+        let installed = install().inspect_err(|_| set_handler(signal, None));
+        if ARRIVED.load(SeqCst) & (1 << signal.as_raw()) != 0 {
+            kill_process(getpid(), signal)?;
+        }
+        installed
+    }
+
     fn set_handler(signal: Signal, handler: Option<extern "C" fn(libc::c_int)>) {
         let action = handler.map_or(libc::SIG_DFL, |handler| handler as libc::sighandler_t);
         #[expect(unsafe_code, reason = "there is no safe way to set or remove a handler")]
-        // SAFETY: the only handler touches nothing but atomics.
+        // SAFETY: our handlers touch nothing but atomics.
         unsafe {
             libc::signal(signal.as_raw(), action);
         }

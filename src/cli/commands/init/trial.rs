@@ -12,7 +12,7 @@ use leasehold::internal::{
 use leasehold::types::Isolation;
 use regex_lite::Regex;
 use rustix::process::{Pid, Signal, kill_process_group};
-use tokio::signal::unix::{self, SignalKind};
+use tokio::signal::unix;
 
 use super::plan::Plan;
 use super::proof::{Proof, Rank};
@@ -20,6 +20,7 @@ use crate::cli::config::project::NAME;
 use crate::cli::output::failure::{self, Failure};
 use crate::cli::output::once::{Fact, Said};
 use crate::cli::output::out;
+use crate::cli::signals::listen;
 use crate::view::harmless::{Terminal, harmless, last_redraw};
 
 const KEPT_BYTES: usize = 64 << 10;
@@ -129,8 +130,8 @@ impl<'a> Trials<'a> {
         given: Option<Isolation>,
         exposed: Exposed,
     ) -> Result<Trials<'a>, Failure> {
-        let kinds = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
-        let stops = kinds.into_iter().map(unix::signal).collect::<Result<_, _>>()?;
+        let kinds = [Signal::INT, Signal::TERM, Signal::HUP];
+        let stops = kinds.into_iter().map(listen).collect::<Result<_, _>>()?;
         Ok(Trials { state_dir, directory, given, exposed, stops })
     }
 

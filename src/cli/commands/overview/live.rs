@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use leasehold::client::Reconnecting;
 use leasehold::{Error, Queue};
 use rustix::process::{Signal, getpid, kill_process};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
@@ -18,7 +17,7 @@ use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::screen::Screen;
 use crate::cli::output::text::{self, Colour, paint};
-use crate::cli::signals::interrupted;
+use crate::cli::signals::{interrupted, listen};
 use crate::cli::user::user;
 use crate::cli::watch::report_outage;
 use crate::view::harmless::harmless;
@@ -76,9 +75,8 @@ pub(super) async fn watch(overview: &Overview, store: &StoreOption) -> Result<()
 
 async fn on_screen(latest: &RefCell<Latest>, resized: &Notify) -> Result<(), Failure> {
     let mut interrupted = pin!(interrupted()?);
-    let (mut quit, mut resize) =
-        (signal(SignalKind::quit())?, signal(SignalKind::window_change())?);
-    let mut suspend = signal(SignalKind::from_raw(Signal::TSTP.as_raw()))?;
+    let (mut quit, mut resize) = (listen(Signal::QUIT)?, listen(Signal::WINCH)?);
+    let mut suspend = listen(Signal::TSTP)?;
     let mut screen = Screen::enter();
     while !std::iter::from_fn(|| screen.keys.next()).any(|key| key == b'q') && !out::is_closed() {
         draw(&mut screen, &latest.borrow());

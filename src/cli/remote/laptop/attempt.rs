@@ -10,7 +10,6 @@ use leasehold::domain::build::VERSION;
 use leasehold::internal::die_of;
 use leasehold::process::signals::is_ignored;
 use rustix::process::{Pid, Signal, getpid, kill_process};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use super::connection::{Problem, Remarks};
@@ -32,6 +31,7 @@ use crate::cli::remote::Call;
 use crate::cli::remote::clones::Linked;
 use crate::cli::remote::conduct::Loan;
 use crate::cli::remote::mirror::clone::Named;
+use crate::cli::signals::listen;
 
 /// How long a command that does not wait tries to reach the box again.
 const PATIENCE: Duration = Duration::from_secs(14);
@@ -228,8 +228,7 @@ impl<'a> Attempt<'a> {
     }
 
     fn listen(&self, number: Signal) -> io::Result<()> {
-        let (mut heard, events) =
-            (signal(SignalKind::from_raw(number.as_raw()))?, self.events.0.clone());
+        let (mut heard, events) = (listen(number)?, self.events.0.clone());
         tokio::spawn(async move {
             while heard.recv().await.is_some() && events.send(Event::Signal(number)).is_ok() {}
         });
