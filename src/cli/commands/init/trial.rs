@@ -130,8 +130,8 @@ impl<'a> Trials<'a> {
         given: Option<Isolation>,
         exposed: Exposed,
     ) -> Result<Trials<'a>, Failure> {
-        let kinds = [Signal::INT, Signal::TERM, Signal::HUP];
-        let stops = kinds.into_iter().map(listen).collect::<Result<_, _>>()?;
+        let signals = [Signal::INT, Signal::TERM, Signal::HUP];
+        let stops = signals.into_iter().map(listen).collect::<Result<_, _>>()?;
         Ok(Trials { state_dir, directory, given, exposed, stops })
     }
 

@@ -75,7 +75,8 @@ pub(super) async fn watch(overview: &Overview, store: &StoreOption) -> Result<()
 
 async fn on_screen(latest: &RefCell<Latest>, resized: &Notify) -> Result<(), Failure> {
     let mut interrupted = pin!(interrupted()?);
-    let (mut quit, mut resize) = (listen(Signal::QUIT)?, listen(Signal::WINCH)?);
+    let mut quit = listen(Signal::QUIT)?;
+    let mut resize = listen(Signal::WINCH)?;
     let mut suspend = listen(Signal::TSTP)?;
     let mut screen = Screen::enter();
     while !std::iter::from_fn(|| screen.keys.next()).any(|key| key == b'q') && !out::is_closed() {

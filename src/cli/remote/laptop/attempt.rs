@@ -228,7 +228,8 @@ impl<'a> Attempt<'a> {
     }
 
     fn listen(&self, number: Signal) -> io::Result<()> {
-        let (mut heard, events) = (listen(number)?, self.events.0.clone());
+        let mut heard = listen(number)?;
+        let events = self.events.0.clone();
         tokio::spawn(async move {
             while heard.recv().await.is_some() && events.send(Event::Signal(number)).is_ok() {}
         });
