@@ -10,7 +10,9 @@ from imports import cycles
 
 Files = dict[str, str]
 SHARED = r"(schedule_runs|dispatch_outbox)"
-UPGRADING = "docs/guides/upgrading.md"
+FORMATS = "docs/reference/compatibility.md"
+# The table of store formats used to be in the upgrade guide, whose history has its earlier rows.
+FORMAT_PAGES = [FORMATS, "docs/guides/upgrading.md"]
 STATUS_RULE = "Only change.rs writes a status"
 SYSTEM_RULE = "Only src/process/os names /proc, uses the C library, or depends on the system"
 SYSTEM_CODE = r'"/(proc|sys)["/]|\blibc::|\bos::linux\b|\btarget_os\b|\bclient_only\b'
@@ -104,8 +106,8 @@ def assigns_status(code: str) -> bool:
 
 
 def is_format_versioned(files: Files, history: str) -> bool:
-    """Whether the upgrade guide lists the newest migration, under a version that no other format ever had."""
-    rows = re.findall(r"\| \d+ \| ([\d.]+) \| `(\w+)` \|", history + files[UPGRADING])
+    """Whether the table of formats lists the newest migration, under a version that no other format ever had."""
+    rows = re.findall(r"\| \d+ \| ([\d.]+) \| `(\w+)` \|", history + files[FORMATS])
     newest = max(re.findall(r"(?m)^migrations/sqlite/[\d-]*-(\w+)/", "\n".join(files)))
     [current] = re.findall(r'(?m)^version = "([\d.]+)', files["Cargo.toml"])
     earlier = max((numbers(version) for version, migration in rows if migration != newest), default=[])
@@ -138,7 +140,7 @@ def broken_fences(page: str) -> Iterator[tuple[int, str]]:
 
 
 def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
-    """Yields each broken rule with its place. `history` has the committed changes of the upgrade guide."""
+    """Yields each broken rule with its place. `history` has the committed changes of FORMAT_PAGES."""
     for name, text in files.items():
         code = re.sub(r"(?m)^ *//.*", "", text)
         for rule, covered, pattern in PATTERNS:
@@ -160,10 +162,10 @@ def violations(files: Files, history: str = "") -> Iterator[tuple[str, str]]:
     )
     for name in sqlite ^ postgres:
         yield "Both engines have the same migrations", name
-    if UPGRADING in files and not is_format_versioned(files, history):
+    if FORMATS in files and not is_format_versioned(files, history):
         yield (
             "A new migration needs a new version in Cargo.toml, and a new row under Store formats",
-            UPGRADING,
+            FORMATS,
         )
     for cycle in cycles(files):
         yield "No import cycle: move what these modules share below them", cycle
@@ -176,7 +178,7 @@ def main() -> None:
     listed = subprocess.check_output(["git", "ls-files", "-zco", "--exclude-standard"], text=True)
     paths = filter(Path.is_file, map(Path, listed.split("\0")))
     files = {str(path): path.read_text(errors="replace") for path in paths}
-    history = subprocess.check_output(["git", "log", "--patch", "--", UPGRADING], text=True)
+    history = subprocess.check_output(["git", "log", "--patch", "--", *FORMAT_PAGES], text=True)
     sys.exit("\n".join(f"{place}: {rule}" for rule, place in violations(files, history)) or None)
 
 

@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from rules import PATTERNS, UPGRADING, violations
+from rules import FORMATS, PATTERNS, violations
 
 OPS = "src/store/ops/leases.rs"
 BROKEN = [
@@ -93,9 +93,13 @@ class RulesTest(unittest.TestCase):
             ("| 4 | 0.9.0 | `02_b` |", "0.9.0", True),
             ("", "0.10.0", True),
         ]:
-            files = {UPGRADING: row, "Cargo.toml": f'version = "{version}"'}
+            files = {FORMATS: row, "Cargo.toml": f'version = "{version}"'}
             found = violations(migrations | files, history="+| 3 | 0.9.0 | `01_a` |")
             self.assertEqual(any(found), is_broken, (row, version))
+
+    def test_the_page_with_the_formats_exists(self):
+        """The rule about formats is silent without that page."""
+        self.assertIn("## Store formats", (Path(__file__).parents[2] / FORMATS).read_text())
 
     def test_a_run_fails_unless_each_step_passes(self):
         with tempfile.TemporaryDirectory() as scratch:

@@ -22,7 +22,7 @@ CORRECTIONS = [
     ),
     Correction(
         "0.9.0",
-        "An agent whose own `--check` also fails on the base branch",
+        "An agent whose own `--check` also fails on the base",
         {"goal_check/progress.attempts": 3, "goal_check/progress.status": "completed"},
     ),
     Correction(
@@ -34,8 +34,8 @@ CORRECTIONS = [
     Correction("0.9.0", "A `workflow` row without a plan", {"rows_of_lionagi/workflow": "queued"}),
 ]
 
-# Changes from before that rule, which the upgrade guide lists: patterns of paths, by the newest release that differs. They cannot
-# excuse a new difference, since that is also one from the recording of this version.
+# Changes from before that rule, as patterns of paths, by the newest release that differs. They cannot excuse a new
+# difference, since that is also one from the recording of this version.
 RULE_SINCE = "0.9.0"
 EARLIER_CHANGES = {
     "0.8.0": [

@@ -38,15 +38,19 @@ def complaints(recordings, current, corrections, earlier_changes):
 
 
 def faults_of_guide(guide, corrections):
-    """From RULE_SINCE on, the guide has only steps and corrected results, and it has each correction."""
+    """Each section is a version with only steps and corrected results, and the guide has each correction."""
     corrected = {}
-    for release, text in re.findall(r"(?ms)^## From (\d+\.\d+\.\d+)\n(.*?)(?=^## |\Z)", guide):
-        loose, *rest = re.split(r"(?m)^### (.*)\n", text)
+    for heading, text in re.findall(r"(?ms)^## ([^\n]*)\n(.*?)(?=^## |\Z)", guide):
+        if not re.fullmatch(r"From \d+\.\d+\.\d+", heading):
+            yield f'"{heading}" must be "From X.Y.Z"'
+        loose, *rest = re.split(r"(?m)^###+ (.*)\n", text)
         parts = dict(zip(rest[::2], rest[1::2], strict=True))
-        corrected[release] = parts.get("Corrected results", "")
-        has_other = loose.strip() or parts.keys() - {"What to do", "Corrected results"}
-        if has_other and numbers(release) >= numbers(RULE_SINCE):
-            yield f'"From {release}" may have only "What to do" and "Corrected results"'
+        if loose.strip() or parts.keys() - {"What to do", "Corrected results"}:
+            yield f'"{heading}" may have only "What to do" and "Corrected results"'
+        results = corrected[heading.removeprefix("From ")] = parts.get("Corrected results", "")
+        for item in re.findall(r"(?m)^\* (.*(?:\n  .*)*)", results):
+            if "Before," not in item:
+                yield f'"{heading}" does not say what was wrong "Before," in "{item:.60}"'
     for it in corrections:
         if f"* {it.item}" not in corrected.get(it.release, ""):
             yield f'"From {it.release}" lacks the corrected result "{it.item}"'
@@ -94,11 +98,18 @@ class BehaviourTest(unittest.TestCase):
 
     def test_the_guide_lists_each_correction_and_no_other_change(self):
         listed = [Correction("0.9.0", "It fails", {})]
-        good = "## From 0.9.0\n### Corrected results\n* It fails now.\n## From 0.8.0\n* Anything.\n"
+        good = (
+            "## From 0.9.0\n### Corrected results\n* It fails.\n  Before, it passed.\n"
+            "## From 0.8.0\n### What to do\n* Restart.\n"
+        )
         for guide, count in [
             (good, 0),
             (good.replace("Corrected results", "What to do"), 1),
             (good.replace("Corrected results", "New behaviour"), 2),
+            (good.replace("Before, it passed.", "That is new."), 1),
+            (good.replace("### What to do\n", ""), 1),
+            (good.replace("What to do", "Commands and output"), 1),
+            (good.replace("0.8.0", "c796925"), 1),
             ("## From 0.10.0\n* It is different.\n" + good, 1),
         ]:
             self.assertEqual(len(list(faults_of_guide(guide, listed))), count, guide)
