@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const guide = readFileSync(process.env.PROXY_GUIDE ?? new URL('../../docs/guides/dashboard.md', import.meta.url), 'utf8');
+const guide = readFileSync(process.env.PROXY_GUIDE ?? new URL('../../docs/guides/server.md', import.meta.url), 'utf8');
 export const documented = guide.match(/```nginx\n([^`]+)```/)[1];
 
 export function replaced(text, old, fresh) {
