@@ -66,7 +66,7 @@ impl Queue {
             );
         }
         if let Some(usd) = change.spend_usd.flatten().filter(|usd| !(0.01..=1e9).contains(usd)) {
-            return refuse("the spending bound", usd.to_string(), "give 0.01 to a billion dollars");
+            return refuse("the spending cap", usd.to_string(), "give 0.01 to a billion dollars");
         }
         if let Some(rule) = Agent::named(name).and_then(|agent| agent.quota_problem(change)) {
             return refuse("the limit with this bound", name.into(), rule);

@@ -1,4 +1,4 @@
-//! The credentials that an isolated command cannot read. docs/guides/checks.md describes these lists.
+//! The credentials that an isolated command cannot read. docs/reference/sandbox-rules.md describes these lists.
 
 use std::ffi::OsStr;
 use std::fs;

@@ -1,4 +1,4 @@
-//! The strict level starts from nothing, and adds what tests are known to need. docs/guides/checks.md describes these lists.
+//! The strict level starts from nothing, and adds what tests are known to need. docs/reference/sandbox-rules.md describes these lists.
 
 use std::env::split_paths;
 use std::ffi::OsStr;

@@ -8,6 +8,7 @@ mod completing;
 mod configuring;
 mod connecting;
 mod cron;
+mod demo;
 mod desk;
 mod diffing;
 mod docs;

@@ -109,9 +109,9 @@ A task has the same fields in `submit --from`, the HTTP API, MCP and Python. It 
 | field | command line | type | editable | meaning |
 |---|---|---|---|---|
 {rows}
-## Size limits
+## Maximum sizes
 
-A submit that exceeds a limit is rejected, in every interface.
+A submit that exceeds one of these is rejected, in every interface.
 
 | what | at most |
 |---|---|

@@ -37,7 +37,7 @@ pub(crate) struct UsesOption {
     uses: Vec<String>,
     /// Use this limit for the agent's account, instead of the kind's. It is created if it is missing
     ///
-    /// It closes when the account reaches a usage limit or is rejected. Tasks of other accounts keep running.
+    /// It closes when the account uses up its quota or is rejected. Tasks of other accounts keep running.
     #[arg(long, value_name = "LIMIT")]
     account: Option<String>,
 }

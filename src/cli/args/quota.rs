@@ -13,7 +13,7 @@ pub(crate) struct QuotaOptions {
     /// Without --spend, nothing starts that is known to be billed, as with an API key or extra usage.
     #[arg(long, value_name = "PERCENT", value_parser = percent, allow_hyphen_values = true)]
     reserve: Option<Bound>,
-    /// Start no attempt after this many dollars in 24 hours. `none` removes the bound
+    /// Start no attempt after this many dollars in 24 hours. `none` removes this spending cap
     #[arg(long, value_name = "USD", value_parser = dollars, allow_hyphen_values = true)]
     spend: Option<Bound>,
 }
@@ -66,7 +66,7 @@ impl QuotaOptions {
             .map(|(_, agent)| agent.quota_problem(change))
             .collect();
         match problems.unwrap_or_default().first() {
-            Some(problem) => Err(format!("cannot bound the limit {limit}: {problem}")),
+            Some(problem) => Err(format!("cannot set that on the limit {limit}: {problem}")),
             None => Ok(change),
         }
     }

@@ -62,7 +62,7 @@ Examples:
 ///
 /// In a git repository the agent works in its own worktree, and its changes become the branch leasehold/NAME. Elsewhere, and
 /// with --in-place or --access read, it runs in this directory. It has the environment of this shell. After a crash or a failed check it
-/// resumes its session. It waits while a usage limit or an overload lasts. `leasehold init` sets defaults for --check, --setup, --isolate and --network.
+/// resumes its session. It waits out a used-up quota or an overload. `leasehold init` sets defaults for --check, --setup, --isolate and --network.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_args(with_agent_defaults))]
 pub(crate) struct Agent {

@@ -1,5 +1,7 @@
 //! `leasehold demo`.
 
+mod night;
+
 use std::fs::DirBuilder;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
@@ -26,15 +28,28 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// How long the demo waits for something that takes a second.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Show how tasks survive a killed worker
+const EXAMPLES: &str = "\
+Examples:
+  leasehold demo night   a night of coding agents, with its review page
+  leasehold demo         three commands outlive their worker";
+
+/// Show how tasks survive a killed worker, or play a night of agents
 ///
 /// Three tasks run, their worker is killed, and the next one finishes them. It takes about 15 seconds. Nothing is kept: the
 /// store is in a temporary directory that is removed at the end.
 #[derive(Debug, clap::Args)]
+#[command(after_help = EXAMPLES)]
 pub(crate) struct Demo {
+    #[command(subcommand)]
+    story: Option<Story>,
     /// Run a dozen tasks instead that end in every possible way
     #[arg(long)]
     all: bool,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Story {
+    Night(night::Night),
 }
 
 /// The tasks whose worker is killed: name, seconds and exit code.
@@ -177,6 +192,9 @@ const TOLD: usize = 4;
 
 impl Demo {
     pub(crate) async fn run(&self) -> Result<(), Failure> {
+        if self.all && self.story.is_some() {
+            return Err(Failure::WrongWord("give either --all or night".into()));
+        }
         let place = std::env::temp_dir().join(format!("leasehold-demo-{}", std::process::id()));
         DirBuilder::new().mode(0o700).create(&place).map_err(|error| {
             Failure::Refused(format!(
@@ -184,21 +202,28 @@ impl Demo {
                 place.display()
             ))
         })?;
-        let store = StoreUrl::Sqlite(place.join("queue.db"));
-        let played = if self.all {
-            play(store).await
-        } else {
-            let stage = Stage { place: &place, queue: Queue::open(&store.to_string())? };
-            let mut interrupt = listen(Signal::INT)?;
-            tokio::select! {
-                played = kill_a_worker(&stage) => played,
-                _ = interrupt.recv() => stage.clear().await.and_then(|()| Err(interrupted())),
-            }
+        let played = match &self.story {
+            Some(Story::Night(night)) => night.run(&place).await,
+            None if self.all => play(store_in(&place)).await,
+            None => play_kill(&place).await,
         };
         if let Err(error) = std::fs::remove_dir_all(&place) {
             failure::say(&format!("cannot remove {}: {error}", place.display()));
         }
         played
+    }
+}
+
+fn store_in(place: &Path) -> StoreUrl {
+    StoreUrl::Sqlite(place.join("queue.db"))
+}
+
+async fn play_kill(place: &Path) -> Result<(), Failure> {
+    let stage = Stage { place, queue: Queue::open(&store_in(place).to_string())? };
+    let mut interrupt = listen(Signal::INT)?;
+    tokio::select! {
+        played = kill_a_worker(&stage) => played,
+        _ = interrupt.recv() => stage.clear().await.and_then(|()| Err(interrupted())),
     }
 }
 

@@ -27,6 +27,7 @@ Tasks    show why cancel retry edit pause resume history steps remove prune
 Workers  stop restart parallel worker workers runs service serve token mcp
 More     doctor config completions demo submit park events notifications
          fetch backup restore relocate verify
+`leasehold demo night` plays a night of agents, with no account or cost.
 `leasehold COMMAND --help` explains a command; `--help-all` describes them all.
 ";
 

@@ -56,7 +56,7 @@ pub struct Spec {
     pub access: Option<Access>,
     /// The agent's model.
     pub model: Option<String>,
-    /// The agent's spending limit across all attempts, in US dollars.
+    /// The most that the agent may cost across all attempts, in US dollars.
     pub budget: Option<f64>,
     /// More flags for the agent. The operator must allow each.
     pub flags: Option<Words>,

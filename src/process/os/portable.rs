@@ -30,6 +30,7 @@ absent! {
     pub(crate) fn take_write_events(&OwnedFd) -> io::Result<()>;
 
     pub(crate) fn pipe(bool) -> Result<(OwnedFd, OwnedFd), Errno>;
+    pub fn named_pipe(&Path) -> io::Result<File>;
     pub fn pseudo_terminal() -> io::Result<(File, File)>;
     pub(crate) fn memory_file(&str) -> io::Result<File>;
     pub(crate) fn unnamed_file(BorrowedFd<'_>) -> Result<OwnedFd, Errno>;

@@ -30,7 +30,7 @@ enum Form {
 const OPTIONS: &[(&str, Form, &str, &str)] = &[
     ("name", Form::Text, "Name", ""),
     ("cwd", Form::Text, "Directory", "/absolute/path"),
-    ("timeout", Form::Text, "Time limit", "2h"),
+    ("timeout", Form::Text, "Timeout", "2h"),
     ("after_task", Form::List, "After these tasks or batches", "prepare, sweep"),
     ("gpus", Form::Number, "GPUs", "0"),
     ("cpus", Form::Number, "CPUs", "0"),

@@ -325,7 +325,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
             @if !detail.retries.is_empty() { dt { "Retried as" } dd { @for retry in &detail.retries { (link(retry)) } } }
             @if task.attempts > 1 { dt { "Attempts" } dd.num { (task.attempts) @if let Some(total) = task.usage.total_seconds { ", " (length(total)) " in total" } } }
             @if let Some(timeout) = timeout {
-                dt { "Time limit" } dd.num { (length(timeout)) @if let Some(at) = stops { ", at " (short_time(at)) } }
+                dt { "Timeout" } dd.num { (length(timeout)) @if let Some(at) = stops { ", at " (short_time(at)) } }
             }
             @for (name, value) in settings.iter().flat_map(|settings| settings.options().given()).filter(|(name, _)| !INTERNAL_OPTIONS.contains(&name.as_str())) {
                 dt { (name) } dd { code { (harmless(&value.to_string())) } }
@@ -376,7 +376,7 @@ fn edit(detail: &TaskDetail) -> Markup {
                 h2 #edit-title { "Edit task" }
                 label { "Name" input name="name" value=[detail.summary.name.as_deref()] autocomplete="off"; }
                 label { "Priority, from -100 to 100" input name="priority" type="number" min="-100" max="100" placeholder="unchanged"; }
-                label { "Time limit, such as 2h" input name="timeout" value=[timeout] autocomplete="off"; }
+                label { "Timeout, such as 2h" input name="timeout" value=[timeout] autocomplete="off"; }
                 label { "Start" input name="after" placeholder="unchanged; 22:00 or 10m" autocomplete="off"; }
                 label.option { input name="next" type="checkbox"; "Start before all other waiting tasks" }
                 p.problem role="alert" {}

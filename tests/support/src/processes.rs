@@ -55,7 +55,7 @@ pub fn write_program(path: &Path, contents: &str, mode: u32) {
 }
 
 /// The path of a program. To search for it with another environment, `Command` would fork the whole test process.
-pub(crate) fn located(program: &OsStr) -> PathBuf {
+pub fn located(program: &OsStr) -> PathBuf {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let mut candidates = std::env::split_paths(&path).map(|directory| directory.join(program));
     candidates.find(|file| file.is_file()).unwrap_or_else(|| program.into())

@@ -7,7 +7,8 @@ use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use rustix::fs::{
-    AtFlags, CWD, MemfdFlags, Mode, OFlags, StatxFlags, memfd_create, openat, statfs, statx, syncfs,
+    AtFlags, CWD, MemfdFlags, Mode, OFlags, StatxFlags, memfd_create, mkfifoat, openat, statfs,
+    statx, syncfs,
 };
 use rustix::io::Errno;
 use rustix::pipe::{PipeFlags, pipe_with};
@@ -19,6 +20,15 @@ use crate::process::os::RangeLock;
 pub(crate) fn pipe(is_blocking: bool) -> Result<(OwnedFd, OwnedFd), Errno> {
     let mode = if is_blocking { PipeFlags::empty() } else { PipeFlags::NONBLOCK };
     pipe_with(PipeFlags::CLOEXEC | mode)
+}
+
+/// Creates a named pipe, and opens both its ends. A reader of the path blocks until the file is dropped.
+///
+/// # Errors
+/// The path exists, or its file system has no such pipes.
+pub fn named_pipe(path: &Path) -> io::Result<File> {
+    mkfifoat(CWD, path, Mode::RUSR | Mode::WUSR)?;
+    File::options().read(true).write(true).open(path)
 }
 
 /// Returns the master and the slave of a new terminal.
