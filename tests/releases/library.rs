@@ -1,4 +1,4 @@
-//! Rust programs of c796925, after the steps in docs/guides/upgrading.md.
+//! Rust programs of c796925, after the steps in docs/reference/early-builds.md.
 
 #![expect(deprecated, reason = "these tests use the old names")]
 
