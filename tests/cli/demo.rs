@@ -22,7 +22,7 @@ struct Bare(TempDir);
 impl Bare {
     fn with(programs: &[&str]) -> Bare {
         let bare = Bare(TempDir::new().unwrap());
-        for directory in ["bin", "home", "my tmp"] {
+        for directory in ["bin", "home", "my {tmp}"] {
             fs::create_dir(bare.path(directory)).unwrap();
         }
         for program in programs {
@@ -39,7 +39,7 @@ impl Bare {
         let mut demo = leasehold();
         demo.args(["demo", "night"]).current_dir(self.path("home"));
         demo.env("PATH", self.path("bin")).env("HOME", self.path("home"));
-        demo.env("TMPDIR", self.path("my tmp"));
+        demo.env("TMPDIR", self.path("my {tmp}"));
         demo.env("LEASEHOLD_STORE", "sqlite:own.db").env("GIT_DIR", self.path("home/.git"));
         demo.env("ANTHROPIC_API_KEY", "dummy");
         demo
@@ -47,7 +47,7 @@ impl Bare {
 
     #[track_caller]
     fn assert_nothing_is_left(&self) {
-        for directory in ["home", "my tmp"] {
+        for directory in ["home", "my {tmp}"] {
             let left = Vec::from_iter(fs::read_dir(self.path(directory)).unwrap());
             assert!(left.is_empty(), "{left:?}");
         }
@@ -75,7 +75,7 @@ fn a_night_needs_only_git_and_sh_and_leaves_nothing() {
         (r"kill -9 \d+", "kill -9 PID"),
         (r"Since [^,]*: ", "Since TIME: "),
         (r"\d+ (ms|s)\b", "TIME"),
-        (r" in /.*/shop", " in SHOP"),
+        (r"(?s)· in\s+/.*/shop", "· in SHOP"),
         // The three proven results are merged in any order.
         (r"✓ todo\.[145] .*  its", "✓ ITEM  its"),
         (r"  +", "  "),

@@ -14,7 +14,6 @@ use leasehold::domain::status::Status;
 use leasehold::domain::transition::Principal;
 use leasehold::internal::os::named_pipe;
 use leasehold::process::check_program;
-use serde_json::json;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
@@ -23,6 +22,17 @@ use crate::cli::output::failure::Failure;
 
 const SHOP: &str = include_str!("shop.sh");
 const STAND_IN: &str = include_str!("stand-in.sh");
+/// The directory is in a variable, since braces in its name would be placeholders here.
+const CONFIGURATION: &str = r#"
+[worker]
+concurrency = 4
+keep_awake = false
+gpus = "none"
+
+[kind.stand-in]
+format = "claude"
+command = ["sh", "-c", 'exec sh "$DEMO_DIRECTORY/stand-in.sh" "$@"', "stand-in", "--", "{prompt}"]
+"#;
 
 /// The user's variables that the demo's commands get. They find programs, and shape the output.
 const KEPT_VARIABLES: [&str; 9] = [
@@ -59,7 +69,7 @@ impl Stage {
         fs::create_dir(place.join("home"))?;
         fs::write(place.join("stand-in.sh"), STAND_IN)?;
         fs::write(place.join("starts"), "")?;
-        fs::write(place.join("config.toml"), configuration(&place))?;
+        fs::write(place.join("config.toml"), configuration())?;
         let gate = Some(named_pipe(&place.join("gate"))?);
         Ok(Stage { place, program: env::current_exe()?, gate, worker: None })
     }
@@ -203,8 +213,9 @@ impl Stage {
         command
     }
 
-    fn own_variables(&self) -> [(&'static str, OsString); 7] {
+    fn own_variables(&self) -> [(&'static str, OsString); 8] {
         [
+            ("DEMO_DIRECTORY", self.place.clone().into()),
             ("LEASEHOLD_STORE", store_in(&self.place).to_string().into()),
             ("LEASEHOLD_CONFIG", self.place.join("config.toml").into()),
             ("LEASEHOLD_STATE_DIR", self.place.join("state").into()),
@@ -217,19 +228,8 @@ impl Stage {
 }
 
 /// Makes the stand-in the only agent, so that nothing on the review page can start a real one.
-fn configuration(place: &Path) -> String {
-    // An array of strings has the same form in JSON and in TOML.
-    let stand_in = json!([
-        "sh",
-        place.join("stand-in.sh").to_string_lossy(),
-        place.to_string_lossy(),
-        "--",
-        "{prompt}"
-    ]);
-    let mut text = format!(
-        "[worker]\nconcurrency = 4\nkeep_awake = false\ngpus = \"none\"\n\n\
-         [kind.stand-in]\nformat = \"claude\"\ncommand = {stand_in}\n"
-    );
+fn configuration() -> String {
+    let mut text = CONFIGURATION.to_owned();
     for agent in AGENTS {
         text += &format!("\n[kind.{0}]\ncommand = [\"/not-in-the-demo/{0}\"]\n", agent.name);
     }

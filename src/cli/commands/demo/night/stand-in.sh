@@ -2,11 +2,11 @@
 # The stand-in for a coding agent in `leasehold demo night`. It knows the items of shop.sh by heart, and prints the events of
 # Claude Code. It runs no other program.
 #
-# Usage: stand-in.sh DIRECTORY [FLAG...] [--resume SESSION] -- PROMPT
+# Usage: DEMO_DIRECTORY=DIRECTORY stand-in.sh [FLAG...] [--resume SESSION] -- PROMPT
 set -eu
 
-gate=$1/gate
-starts=$1/starts
+gate=$DEMO_DIRECTORY/gate
+starts=$DEMO_DIRECTORY/starts
 session=
 while [ "$1" != -- ]; do
     [ "$1" != --resume ] || session=$2
@@ -151,7 +151,7 @@ case $session:$request in
     :*'Add format_price()') start prices; add_format_price ;;
     :*'Use it on the receipt') start receipts; use_format_price ;;
     :* | unknown:* | *'Your work cannot be merged yet'*) start "${session:-unknown}"; give_up ;;
-    note:*) start note; write_note ;;
+    note:*) start note; if [ -e THANKS.md ]; then save_reply; else write_note; fi ;;
     shipping:*) start shipping; if [ -e tests/test_weight.sh ]; then save_reply; else restore_free_shipping; fi ;;
     *) start "$session"; save_reply ;;
 esac
