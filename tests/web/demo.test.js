@@ -34,11 +34,24 @@ test('replies on the page of the demo are answered and merged', async t => {
   const report = page.url();
   await picture('report');
 
-  const reply = async (item, text, answer) => {
+  const reportShows = async counts => {
+    const deadline = Date.now() + 90_000;
+    for (;;) {
+      await page.goto(report);
+      const heading = await page.getByRole('heading', { level: 1 }).innerText();
+      if (heading.endsWith(`: ${counts}`)) return;
+      assert.ok(Date.now() < deadline, heading);
+      await delay(200);
+    }
+  };
+  const visit = async item => {
     await page.goto(report);
     await page.getByRole('link', { name: item, exact: true }).first().click();
     await page.locator('[aria-keyshortcuts=r]').waitFor();
     await page.waitForLoadState();
+  };
+  const reply = async (item, text, answer) => {
+    await visit(item);
     await picture(item);
     await page.keyboard.press('r');
     await page.keyboard.type(text);
@@ -52,14 +65,17 @@ test('replies on the page of the demo are answered and merged', async t => {
   await reply('todo.2', 'Keep the free shipping', 'ship free again');
   await page.getByRole('region', { name: 'Evidence' }).getByText('fail without it').waitFor();
   await reply('todo.4', 'Use euros', 'only saved your reply');
-  const deadline = Date.now() + 90_000;
-  for (;;) {
-    await page.goto(report);
-    const heading = await page.getByRole('heading', { level: 1 }).innerText();
-    if (heading.endsWith(': 5 ready')) break;
-    assert.ok(Date.now() < deadline, heading);
-    await delay(200);
-  }
+  await reportShows('5 ready');
+
+  // todo.5 needs this result.
+  await visit('todo.4');
+  // The button asks first, and ignores an answer that comes too soon or too late.
+  let isSent = false;
+  page.on('request', request => { isSent ||= request.url().endsWith('/discard'); });
+  while (!isSent) await page.keyboard.press('d', { delay: 100 });
+  await page.getByRole('button', { name: 'Keep it' }).click();
+  await page.getByRole('button', { name: 'Keep it' }).waitFor({ state: 'detached' });
+  await reportShows('5 ready');
 
   await page.getByRole('link', { name: 'New task' }).click();
   await page.getByRole('link', { name: 'Agent' }).click();

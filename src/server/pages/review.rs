@@ -2,7 +2,7 @@
 
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::client::{ResultState, Turn};
+use leasehold::client::{ResultState, Turn, WorkReason};
 use leasehold::domain::worktree::Worktree;
 use leasehold::internal::has_lost_session;
 use leasehold::internal::{Reviewed, mark_reviewed, reviewed};
@@ -88,6 +88,11 @@ async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
         let refusal = web.decision_refusal(Decision::Merge, id).await;
         let price = Price::of_merge(&whole.task.kind);
         choices.push(Choice { name: "Merge", verb: "merge", ask, price, refusal });
+    } else if whole.task.work.reason == WorkReason::RevertFailed {
+        // Merging it again withdraws the discard.
+        let refusal = web.decision_refusal(Decision::Merge, id).await;
+        let price = Price::of_merge(&whole.task.kind);
+        choices.push(Choice { name: "Keep it", verb: "merge", ask: None, price, refusal });
     }
     let ask = match state {
         Some(Merged) => "Really revert and discard?",

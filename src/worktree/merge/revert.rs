@@ -170,7 +170,7 @@ impl Repository {
         let ids = Vec::from_iter(later.iter().map(|it| short_id(&it.task_id))).join(" ");
         Ok(match listed(later.iter().map(|it| &it.name)) {
             Some(names) => format!(
-                "take out {names} too with `leasehold discard {:.8} {ids}` and `leasehold wait {ids}`, and then bring that back with `leasehold merge {ids}`",
+                "first discard the later work that needs it, which is among {names}; or take out all of these with `leasehold discard {:.8} {ids}` and `leasehold wait {ids}`, and then bring back what you want with `leasehold merge {ids}`",
                 work.task_id
             ),
             None => "undo the work on the merged branch yourself".into(),
