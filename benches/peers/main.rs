@@ -1,6 +1,6 @@
 //! Compares leasehold with `xargs`, each installed peer and an earlier release. Runs them in turn and prints the medians.
 //!
-//! `cargo bench --bench peers -- run start bulk growth turns idle unfit` chooses parts. These variables add contestants:
+//! `cargo bench --bench peers -- run baseline start bulk growth turns idle unfit` chooses parts. These variables add contestants:
 //!
 //! | variable | contestant |
 //! |---|---|
@@ -42,18 +42,24 @@ impl Setup {
         if self.measures { full } else { full.div_ceil(200) }
     }
 
-    /// Measures the contestants in turn, and prints each median with its ratio to the first contestant in the same round.
+    /// Measures the contestants in turn. Prints each median, its ratio to that of the first contestant, and the lowest and the
+    /// highest such ratio within a round.
     fn compare(&self, title: &str, rounds: usize, contestants: &[Contestant<'_>]) -> Measured<()> {
         let mut figures = vec![Vec::new(); contestants.len()];
+        let mut order = Vec::from_iter(0..contestants.len());
         for _ in 0..self.size(rounds) {
-            for ((_, measure), figures) in contestants.iter().zip(&mut figures) {
-                figures.push(measure()?);
+            for &place in &order {
+                figures[place].push(contestants[place].1()?);
             }
+            // A measurement may suffer from the writes of the one before it.
+            order.reverse();
         }
         println!("{title}");
+        let median_of = |values: &[f64]| median(&sorted(values.iter().copied()));
         for ((name, _), own) in contestants.iter().zip(&figures) {
+            let figure = median_of(own);
+            let ratio = figure / median_of(&figures[0]);
             let ratios = sorted(own.iter().zip(&figures[0]).map(|(own, first)| own / first));
-            let (figure, ratio) = (median(&sorted(own.iter().copied())), median(&ratios));
             let (lowest, highest) = (ratios[0], ratios[ratios.len() - 1]);
             println!("  {name:34}{figure:9.1}{ratio:7.2} ({lowest:.2} to {highest:.2})");
         }
@@ -84,8 +90,9 @@ fn main() -> Measured<()> {
         measures: std::env::args().any(|word| word == "--bench"),
     };
     type Part = fn(&Setup) -> Measured<()>;
-    let parts: [(&str, Part); 7] = [
+    let parts: [(&str, Part); 8] = [
         ("run", throughput::run),
+        ("baseline", throughput::beside_baseline),
         ("start", latency::start),
         ("bulk", throughput::bulk),
         ("growth", growth::all),

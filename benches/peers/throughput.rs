@@ -70,6 +70,27 @@ pub(crate) fn run(setup: &Setup) -> Measured<()> {
     Ok(())
 }
 
+/// The same for only this program and the earlier release, with enough rounds to show a difference of a few percent.
+pub(crate) fn beside_baseline(setup: &Setup) -> Measured<()> {
+    if setup.programs.len() < 2 {
+        println!("BASELINE is not set, so there is no earlier release to compare with");
+        return Ok(());
+    }
+    let count = setup.size(2000);
+    for (engine, server) in &setup.engines {
+        let mut both: Vec<Contestant<'_>> = Vec::new();
+        for (suffix, program) in setup.programs.iter().rev() {
+            let measure = move || {
+                let home = Home::new(setup, program, server.as_deref())?;
+                Ok(count as f64 / drain(&home, "guardians", count)?)
+            };
+            both.push((format!("{engine}{suffix}"), Box::new(measure)));
+        }
+        setup.compare(&format!("{count} × true on {engine}, per second"), 31, &both)?;
+    }
+    Ok(())
+}
+
 fn drain(home: &Home, supervision: &str, count: usize) -> Measured {
     let worker = format!("worker --until-empty -j 8 --log error --supervision {supervision}");
     drain_by(home, count, |home| home.time(&worker))
