@@ -26,6 +26,7 @@ SHOWN = {
     "sweep.2": ["batch", "results"],
     "pending": ["counts", "max_parallel"],
     "title": ["branch", "result"],
+    "todo.2": ["batch"],
 }
 
 
@@ -34,6 +35,9 @@ def fill_store(home: Home) -> dict[str, Any]:
     options = ("--lease-ttl", "10s", "--concurrency", "4", "--allow-repository", f"{home.path}/site.git")
     worker = home.spawn("leasehold", "worker", *options)
     pruned = home.ended(home.run("submit", "command", "--key", "gone:1", "--", "true"))["id"]
+    create_repository(home)
+    # The batch keeps the result and the code of this row after the prune.
+    grow_sweep(home, 1)
     home.run("prune")
     home.run("pause", "--kind", "agent")
     home.run("limit", "set", "account", "1", "--reserve", "20%", "--spend", "5")
@@ -57,7 +61,7 @@ def fill_store(home: Home) -> dict[str, Any]:
         "discarded": home.branch("touch broken; false"),
         **home.sweep("sweep"),
     }
-    tasks |= fill_repository(home)
+    tasks |= fill_repository(home) | {"grown.2": grow_sweep(home, 2)}
     home.run("cancel", tasks["cancelled"])
     for task in tasks.values():
         home.ended(task)
@@ -67,6 +71,7 @@ def fill_store(home: Home) -> dict[str, Any]:
     until(lambda: home.json("show", tasks["retry_wait"])["status"] == "retry_wait")
     notifications = ["dead_letter", "delivered"]
     until(lambda: sorted(row["status"] for row in home.json("notifications")) == notifications)
+    tasks |= queue_list(home)
     tasks["running"] = home.submit('[ "$FIXTURE_ENDS" ] || { echo >started; sleep 60; }')
     home.read("started")
     worker.kill()
@@ -97,18 +102,30 @@ def fill_store(home: Home) -> dict[str, Any]:
         },
         "diffs": {"typo": home.run("diff", "typo")},
         "merged_diff": home.execute("sh", "-c", "cd site; leasehold diff --merged").stdout.strip(),
+        "evidence": {"title": home.json("show", "title")["work"]["evidence"]},
+        "tables": {
+            "grown": [
+                {field: row[field] for field in ("batch", "results")} for row in home.json("list", "grown", "--results")
+            ]
+        },
+        # Only the state directory of the SQLite store is saved.
+        "code": {"grown.1": home.run("diff", "grown.1", "--code")} if home.engine == "sqlite" else {},
     }
 
 
-def fill_repository(home: Home) -> dict[str, str]:
-    """Leaves a finished merge in the repository `site`. On PostgreSQL, also a result that only a bundle has."""
+def create_repository(home: Home) -> None:
     create = """git init -qb main site; cd site; git config user.name t; git config user.email t@example.com
         echo home >index; git add .; git commit -qm First
         git clone -q --bare . ../site.git; git remote add origin ~/site.git; git fetch -q
         echo unpushed >draft; git add .; git commit -qm Second"""
     home.execute("sh", "-ec", create).check_returncode()
+
+
+def fill_repository(home: Home) -> dict[str, str]:
+    """Leaves a finished merge in the repository `site`. On PostgreSQL, also a result that only a bundle has."""
     add = ("add", "--worktree", "--cwd", "site", "--name")
-    tasks = {"merged": home.run(*add, "title", "--merge", "--check", "true", "--", "sh", "-c", "echo Home >index")}
+    proven = ("--check", "true", "--prove")
+    tasks = {"merged": home.run(*add, "title", "--merge", *proven, "--", "sh", "-c", "echo Home >index")}
     tasks["finished_merge"] = until(lambda: (home.json("show", "title")["result"] or {}).get("merge_task"))
     assert home.ended(tasks["finished_merge"])["status"] == "completed"
     if home.engine == "postgres":
@@ -119,6 +136,24 @@ def fill_repository(home: Home) -> dict[str, str]:
         assert home.ended("page")["status"] == "completed"
         away.rename(home.path / "site")
     return tasks
+
+
+def grow_sweep(home: Home, value: int) -> str:
+    """Appends a row that runs uncommitted code in `site`, and returns its ended task."""
+    (home.path / "site/draft").write_text(f"edit {value}\n")
+    row = ("--each", f"n={value}", "--metric", r"acc=acc (\S+)")
+    home.run("add", "--name", "grown", "--append", "--cwd", "site", *row, "--", "sh", "-c", "echo acc 0.{n}")
+    task = home.ended(f"grown.{value}")["id"]
+    home.execute("git", "-C", "site", "checkout", "draft").check_returncode()
+    return task
+
+
+def queue_list(home: Home) -> dict[str, str]:
+    """Leaves a numbered list in `site` that no worker can start. It has a note, and its last item is withdrawn."""
+    for last in "[ ]", "[x]":
+        (home.path / "site/TODO.md").write_text(f"- A note\n\n1. [ ] Add a menu\n2. [ ] Style it\n3. {last} Drop it\n")
+        home.run("todo", "--cwd", "site", "--agent", "claude", "--needs", "nobody")
+    return {name: home.json("show", name)["id"] for name in ("todo.1", "todo.2", "todo.3")}
 
 
 def save_repository(home: Home, directory: Path) -> None:
@@ -160,7 +195,8 @@ def save_store(home: Home, directory: Path) -> None:
     command = ["pg_dump", "--no-owner", "--no-privileges", home.store]
     if home.engine == "sqlite":
         command = ["sqlite3", f"{home.path}/queue.db", ".dump"]
-        for file in [*home.path.glob("state/*/*/kept/*/*"), *home.path.glob("state/environments/**/*")]:
+        patterns = ("state/*/*/kept/*/*", "state/environments/**/*", "state/code/**/*")
+        for file in [file for pattern in patterns for file in home.path.glob(pattern)]:
             is_silent = (file.parent / "out.log").exists() and not (file.parent / "out.log").stat().st_size
             if file.is_file() and file.name != "token" and not is_silent:
                 copy = directory / file.relative_to(home.path)

@@ -242,6 +242,31 @@ def red_base(it: Session) -> None:
     count_attempts(it, "project", "")
 
 
+@script("0.10.0")
+def lists(it: Session) -> None:
+    it.prepare(f"sed -i '2i echo item >>done' ~/bin/claude; {REPOSITORY}")
+    it.prepare(r"printf '1. [ ] First\n2. [ ] Second\n3. [ ] Third\n' >TODO.md")
+    it.exits("queue", "leasehold todo --agent claude --check true --prove --hold")
+    it.exits("withdraw", "sed -i '$d' TODO.md; leasehold todo")
+    it.exits("wait", "leasehold resume todo; leasehold wait todo.2")
+    it.prints("merged", "git show leasehold-merged/main:done")
+    for name in ("todo.2", "todo.3"):
+        work = json.loads(it.shell(f"leasehold show {name} --json").stdout)["work"]
+        it.keep(name, {"state": [work["state"], work["reason"]], "evidence": work["evidence"]})
+    it.prepare("leasehold stop")
+
+
+@script("0.11.0")
+def grown_sweeps(it: Session) -> None:
+    it.prepare(REPOSITORY)
+    add = """leasehold add -n sweep --append --by-value --each lr=%s 'echo "{\\"acc\\": {lr}}"'"""
+    it.runs("first", add % "0.1,0.2")
+    it.prepare("leasehold prune")
+    it.runs("again", add % "1e-1,0.3")
+    it.prints("results", "leasehold list sweep --results --sort=-acc --csv | cut -d, -f1-2")
+    it.prints("where", "leasehold list sweep --results --where 'acc>0.25' --csv | cut -d, -f1-2")
+
+
 @script("0.7.0")
 def rows_of_lionagi(it: Session) -> None:
     it.prepare("leasehold limit set db 1")

@@ -63,6 +63,18 @@ fn read_everything(store: &Fixture) -> Vec<Value> {
     for (task, patch) in expected["diffs"].as_object().into_iter().flatten() {
         assert_eq!(store.run(&["diff", task]), *patch);
     }
+    for (task, evidence) in expected["evidence"].as_object().into_iter().flatten() {
+        assert_has(&store.json(&["show", task])["work"]["evidence"], evidence);
+    }
+    for (batch, table) in expected["tables"].as_object().into_iter().flatten() {
+        let found = store.json(&["list", batch, "--results"]);
+        for (number, row) in table.as_array().unwrap().iter().enumerate() {
+            assert_has(&found[number], row);
+        }
+    }
+    for (task, patch) in expected["code"].as_object().into_iter().flatten() {
+        assert_eq!(store.run(&["diff", task, "--code"]), *patch);
+    }
     if let Some(patch) = expected.get("merged_diff") {
         assert_eq!(store.run_in_site(&["diff", "--merged"]), *patch);
         let report = store.run_in_site(&["report", "--since", "@0"]);

@@ -69,7 +69,7 @@ test('replies on the page of the demo are answered and merged', async t => {
 
   // todo.5 needs this result.
   await visit('todo.4');
-  // The button asks first, and ignores an answer that comes too soon or too late.
+  // The button asks first, and on a slow machine its question may expire before the answer.
   let isSent = false;
   page.on('request', request => { isSent ||= request.url().endsWith('/discard'); });
   while (!isSent) await page.keyboard.press('d', { delay: 100 });
