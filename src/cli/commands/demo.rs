@@ -84,13 +84,19 @@ impl Stage<'_> {
 
     /// Ends the tasks.
     async fn clear(&self) -> Result<(), Failure> {
-        for task in self.queue.newest(&[], TASKS.len() as u32).await? {
-            self.queue.cancel(&task.id, &Principal::operator("demo")).await?;
-        }
+        cancel_unfinished(&self.queue).await?;
         // The worker of the moment has been killed.
         self.worker(&["--until-empty"])?.wait().await?;
         Ok(())
     }
+}
+
+async fn cancel_unfinished(queue: &Queue) -> Result<(), Failure> {
+    let unfinished = Vec::from_iter(Status::ALL.into_iter().filter(|it| !it.is_terminal()));
+    for task in queue.newest(&unfinished, u32::MAX).await? {
+        queue.cancel(&task.id, &Principal::operator("demo")).await?;
+    }
+    Ok(())
 }
 
 /// What Ctrl-C leads to.

@@ -81,18 +81,19 @@ async fn choices(web: &Web, whole: &WholeTask, last: &Turn) -> Vec<Choice> {
     } else if !last.has_ended {
         return Vec::new();
     }
-    let (mut choices, id, has_problem) = (Vec::new(), &last.task.id, last.task.problem().is_some());
-    if let Some(Open | Conflicting | Discarded | Unknown) = state {
-        let ask = (has_problem || state != Some(Open) && state != Some(Unknown))
-            .then_some("Merge anyway?");
-        let refusal = web.decision_refusal(Decision::Merge, id).await;
-        let price = Price::of_merge(&whole.task.kind);
-        choices.push(Choice { name: "Merge", verb: "merge", ask, price, refusal });
-    } else if whole.task.work.reason == WorkReason::RevertFailed {
+    let id = &last.task.id;
+    let mut choices = Vec::new();
+    let merge = match state {
+        Some(Open | Unknown) if last.task.problem().is_none() => Some(("Merge", None)),
+        Some(Open | Unknown | Conflicting | Discarded) => Some(("Merge", Some("Merge anyway?"))),
         // Merging it again withdraws the discard.
+        _ if whole.task.work.reason == WorkReason::RevertFailed => Some(("Keep it", None)),
+        _ => None,
+    };
+    if let Some((name, ask)) = merge {
         let refusal = web.decision_refusal(Decision::Merge, id).await;
         let price = Price::of_merge(&whole.task.kind);
-        choices.push(Choice { name: "Keep it", verb: "merge", ask: None, price, refusal });
+        choices.push(Choice { name, verb: "merge", ask, price, refusal });
     }
     let ask = match state {
         Some(Merged) => "Really revert and discard?",

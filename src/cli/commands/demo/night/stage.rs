@@ -11,13 +11,12 @@ use leasehold::Queue;
 use leasehold::agents::AGENTS;
 use leasehold::client::{Found, WorkState};
 use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
 use leasehold::internal::os::named_pipe;
 use leasehold::process::check_program;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
-use crate::cli::commands::demo::{LOOK_EVERY, PATIENCE, store_in};
+use crate::cli::commands::demo::{LOOK_EVERY, PATIENCE, cancel_unfinished, store_in};
 use crate::cli::output::failure::Failure;
 
 const SHOP: &str = include_str!("shop.sh");
@@ -171,11 +170,7 @@ impl Stage {
     pub(super) async fn clear(mut self) -> Result<(), Failure> {
         let Some(worker) = &mut self.worker else { return Ok(()) };
         worker.kill().await?;
-        let queue = self.queue()?;
-        let unfinished = Vec::from_iter(Status::ALL.into_iter().filter(|it| !it.is_terminal()));
-        for task in queue.newest(&unfinished, u32::MAX).await? {
-            queue.cancel(&task.id, &Principal::operator("demo")).await?;
-        }
+        cancel_unfinished(&self.queue()?).await?;
         self.finish_work().await
     }
 
