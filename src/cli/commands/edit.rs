@@ -126,7 +126,7 @@ impl Edit {
         if changed.is_empty() && left_out.is_empty() {
             selection::report_skipped(&skipped);
             return Err(Failure::Refused(
-                "nothing was changed: none of these tasks is waiting; `leasehold retry` takes --timeout, and a command after --".into(),
+                "nothing was changed: none of these tasks is waiting; to run an ended task again with other settings, use `leasehold retry`".into(),
             ));
         }
         let is_one = matches!(&self.tasks[..], [word] if queue.find(word).await.is_ok());
