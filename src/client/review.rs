@@ -107,23 +107,21 @@ pub async fn last_turn(
     queue: &Queue,
     changes: &Changes,
 ) -> Result<Option<(DiffRange, bool)>, Error> {
-    let Worktree { task_id, tree_id, repository, .. } = &changes.worktree;
+    let Worktree { task_id, tree_id, .. } = &changes.worktree;
     let Some(whole) = changes.range.clone().filter(|_| task_id != tree_id) else { return Ok(None) };
     let mut turns = queue.conversation(task_id).await?;
     turns.truncate(turns.iter().position(|turn| turn.task.id == *task_id).map_or(0, |at| at + 1));
     let reply = turns.iter().rposition(|turn| !turn.is_repair && turn.task.retry_of.is_none());
     let ids: Vec<String> = turns.into_iter().map(|turn| turn.task.id).collect();
-    let (before, since) = ids.split_at(reply.unwrap_or(0));
-    let mut trees = queue.worktrees(ids.clone()).await?;
-    let base = since.iter().find_map(|id| trees.remove(id)).map(|tree| tree.base);
-    let earlier = before.iter().rev().find_map(|id| trees.remove(id));
-    // A reply to work that the user has taken starts from a new base.
-    let Some(earlier) = earlier.filter(|tree| base.as_ref() == Some(&tree.base)) else {
+    let before = &ids[..reply.unwrap_or(0)];
+    let mut trees = queue.worktrees(before.to_vec()).await?;
+    let Some(earlier) = before.iter().rev().find_map(|id| trees.remove(id)) else {
         return Ok(None);
     };
-    let (repository, was_reviewed) =
-        (repository.clone(), reviewed(queue, &earlier).await? == Reviewed::Yes);
-    let read = move || Repository::read(&repository)?.changes_after(&earlier.head, &whole);
+    let was_reviewed = reviewed(queue, &earlier).await? == Reviewed::Yes;
+    let latest = changes.worktree.clone();
+    let read =
+        move || Repository::read(&latest.repository)?.changes_after(&earlier, &latest, &whole);
     Ok(off_thread(read)
         .await
         .ok()

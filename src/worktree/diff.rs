@@ -103,6 +103,14 @@ pub(crate) fn committed_diff(worktree: &Worktree, limit: usize) -> Result<RawDif
     since(&Git::at(repository), base, diff_base.as_ref(), head, limit)
 }
 
+/// The commit at which [`committed_diff`] starts.
+pub(super) fn recorded_start(git: &Git, worktree: &Worktree) -> Result<String> {
+    match &worktree.diff_base {
+        Some(start) => Ok(start.clone()),
+        None => fork_point(git, &worktree.base, &worktree.head),
+    }
+}
+
 /// As [`between`], from `diff_base` if there is one.
 pub(super) fn since(
     git: &Git,

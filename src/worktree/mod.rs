@@ -61,8 +61,8 @@ pub(crate) use git::is_repository_variable;
 pub use include::included_files;
 pub(crate) use inspect::Inspection;
 pub(crate) use merge::{
-    BranchFacts, BranchSummary, CatchUp, Foundation, Logged, Misfit, Omitted, Replayed, Repository,
-    Search, Seat, Target, Tips, live_diff,
+    BranchFacts, BranchSummary, BuildsOn, CatchUp, Foundation, Logged, Misfit, Omitted, Replayed,
+    Repository, Search, Seat, Target, Tips, live_diff,
 };
 pub use merge::{PUBLISHED, REBASED, USERS_REFERENCES};
 pub(crate) use open::{Request, Session, Start};

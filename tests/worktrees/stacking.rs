@@ -361,3 +361,62 @@ fn the_project_file_stacks_what_does_not_say_otherwise() {
         assert!(!is_stacked(&["add", "true"]));
     });
 }
+
+#[test]
+fn the_last_turn_has_only_the_changes_of_the_reply() {
+    in_repo(|repo| {
+        let last_turn = || {
+            let diff = repo.run(&["diff", "own", "--last-turn"]);
+            let is_change = |line: &&str| {
+                line.starts_with(['+', '-']) && !line.starts_with("+++") && !line.starts_with("---")
+            };
+            Vec::from_iter(diff.lines().filter(is_change)).join(" ")
+        };
+        let after_other_work = |other: &str, reply: &str| {
+            repo.stacked("other", &[], other);
+            repo.work();
+            repo.run(&["reply", "own", reply]);
+            repo.work();
+            last_turn()
+        };
+        repo.stacked("own", &["--check", "test ! -e red"], "echo 1 >line; echo first >first");
+        repo.work();
+        assert_eq!(after_other_work("echo x >>a", "echo 2 >line"), "-1 +2");
+        assert_eq!(after_other_work("echo y >>a", "echo 3 >line"), "-2 +3");
+        repo.run(&["reply", "own", "echo 4 >line"]);
+        repo.work();
+        assert_eq!(last_turn(), "-3 +4");
+        // Other work has rewritten its line.
+        assert_eq!(after_other_work("echo 5 >line", "echo 6 >line"), "-5 +6");
+        assert_eq!(after_other_work("echo z >>a", "echo 7 >line"), "-6 +7");
+
+        repo.sh(&format!("git merge -q --squash {MERGED}; {COMMIT} -m night"));
+        assert_eq!(after_other_work("echo 8 >line", "echo 9 >line"), "-8 +9");
+
+        // A result that is not merged has its diff worked out anew.
+        assert_eq!(after_other_work("echo w >>a", "echo red >red"), "+red");
+        assert_eq!(repo.show("own")["work"]["reason"], "check_failed");
+    });
+}
+
+#[test]
+fn unmerged_work_conflicts_only_where_its_merge_would() {
+    in_repo(|repo| {
+        repo.stacked("one", &[], "echo 1 >shared");
+        repo.work();
+        repo.stacked(
+            "held",
+            &["--check", "test ! -e own", "--max-failures", "1"],
+            "echo held >own",
+        );
+        repo.work();
+        repo.run(&["reply", "one", "echo 2 >shared"]);
+        repo.work();
+        repo.sh(&format!("git merge -q --squash {MERGED}; {COMMIT} -m night"));
+        assert_eq!(repo.state("held"), "open");
+
+        repo.commit("echo mine >own");
+        assert_eq!(repo.state("held"), "conflicting");
+        assert!(!repo.run(&["show", "held"]).contains("shared"));
+    });
+}

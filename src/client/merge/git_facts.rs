@@ -5,14 +5,14 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use crate::domain::merge::Work;
+use crate::domain::merge::{Work, base_branch};
 use crate::domain::work::advice::{Checkout, Destination};
 use crate::domain::work::facts::{Location, Obscurity};
 use crate::domain::work::ids::WorkId;
 use crate::domain::worktree::DiffStat;
 use crate::worktree::mirror::users_path;
 use crate::worktree::{
-    BranchFacts, BranchSummary, Repository, Search, Seat, Target, WorktreeError,
+    BranchFacts, BranchSummary, BuildsOn, Repository, Search, Seat, Target, WorktreeError,
 };
 
 /// Reflogs expire and commits are pruned without any branch moving.
@@ -270,7 +270,9 @@ fn locate(
     target: &Target,
     question: &Question,
 ) -> Result<(BranchFacts, Option<DiffStat>), WorktreeError> {
-    let facts = repository.locate(target, &question.work, question.search)?;
+    let is_on_base = base_branch(&question.base_name) == question.base_branch;
+    let builds_on = if is_on_base { BuildsOn::Base } else { BuildsOn::OtherBranch };
+    let facts = repository.locate(target, &question.work, builds_on, question.search)?;
     let is_resized =
         facts.location == Location::PartlyTaken || facts.location.is_open() && facts.is_extended;
     if !is_resized {

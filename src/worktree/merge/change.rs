@@ -9,7 +9,7 @@ use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::Worktree;
 use crate::worktree::Result;
-use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point, since};
+use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point, recorded_start, since};
 use crate::worktree::git::Git;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Record, Stage, Tree};
@@ -100,25 +100,55 @@ impl Repository {
         Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head.to_string()))
     }
 
-    /// The changes since the commit `earlier` of the same work. Commits that were merged in from the base meanwhile are left
-    /// out. `None` if that is the whole diff.
+    /// The changes between two versions of the same work. `whole` is the diff of the `latest`. Returns `None` if they are that
+    /// whole diff.
+    ///
+    /// The work may have taken in other code meanwhile. To leave that out, the `earlier` diff is applied to the start of the latest:
+    ///
+    /// ```text
+    /// merged    A───W'───X      the earlier diff is from A to W, and the latest from X without W' to R
+    ///            \        \
+    /// branch      W────────M───R
+    /// ```
     pub(crate) fn changes_after(
         &self,
-        earlier: &str,
+        earlier: &Worktree,
+        latest: &Worktree,
         whole: &DiffRange,
     ) -> Result<Option<DiffRange>> {
-        let DiffRange { from, to, .. } = whole;
-        // The start may be a temporary commit that only the reader of the whole diff can see.
-        if !self.has(from)? {
-            return Ok(Some(DiffRange::new(&self.git, earlier, to)));
+        // A reply to work that the user has taken starts again, from a new base.
+        if earlier.base != latest.base && !self.is_ancestor(&earlier.head, &latest.head)? {
+            return Ok(None);
         }
-        let start = if self.can_merge && !self.is_ancestor(from, earlier)? {
-            self.merge(None, [earlier, from])?.files
+        // The start may be a temporary commit that only the reader of the whole diff can see.
+        let from = if self.has(&whole.from)? {
+            whole.from.clone()
         } else {
-            earlier.into()
+            recorded_start(&self.git, latest)?
         };
-        let is_whole = self.files_of(from)? == self.files_of(&start)?;
-        Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, to)))
+        let start =
+            if self.can_merge { self.moved_onto(earlier, &from)? } else { earlier.head.clone() };
+        let is_whole = self.files_of(&from)? == self.files_of(&start)?;
+        Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, &whole.to)))
+    }
+
+    /// The files of `onto` with the changes of this version. Where those conflict, they have the markers that a repair resolves.
+    fn moved_onto(&self, version: &Worktree, onto: &str) -> Result<String> {
+        let start = recorded_start(&self.git, version)?;
+        let applied = self.merge(Some(&start), [&version.head, onto])?;
+        if applied.is_clean {
+            return Ok(applied.files);
+        }
+        // It is no conflict if `onto` has this version already, and later work has rewritten its lines.
+        let work = Work {
+            tree_id: WorkId::new(&version.tree_id),
+            base: CommitId::new(&version.base),
+            head: CommitId::new(&version.head),
+            ..Work::default()
+        };
+        let start = self.start_of_change(onto, &work)?;
+        let merged = self.merge(start.as_deref(), [&version.head, onto])?;
+        Ok(if merged.is_clean { merged.files } else { applied.files })
     }
 
     /// The base of work, with what `heads` have taken in from the base branch, a base task or the merged branch. `None` if

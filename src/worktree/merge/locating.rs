@@ -37,11 +37,21 @@ pub(crate) enum Search {
     WhileOffered,
 }
 
+/// What a piece of work has started from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BuildsOn {
+    /// Its base branch, with or without the merged branch.
+    Base,
+    /// Another branch, such as that of a base task. A merge may bring the commits of that branch too.
+    OtherBranch,
+}
+
 impl Repository {
     pub(crate) fn locate(
         &self,
         target: &Target,
         recorded: &Work,
+        builds_on: BuildsOn,
         search: Search,
     ) -> Result<BranchFacts> {
         let work = self.extended(recorded)?;
@@ -68,7 +78,7 @@ impl Repository {
             facts.location = Location::GoneBase;
         }
         if facts.location.is_open() {
-            facts.conflict = self.conflict(target, &work)?;
+            facts.conflict = self.conflict(target, &work, builds_on)?;
             facts.has_lost_start = self.can_merge
                 && *target.base != *work.base
                 && self.merge_base(&target.base, &work.base)?.as_deref() != Some(&*work.base);
@@ -90,11 +100,21 @@ impl Repository {
         Ok(facts)
     }
 
-    fn conflict(&self, target: &Target, work: &Work) -> Result<Option<String>> {
+    fn conflict(
+        &self,
+        target: &Target,
+        work: &Work,
+        builds_on: BuildsOn,
+    ) -> Result<Option<String>> {
         let others = [&target.base].into_iter().chain(&target.tip);
         for other in others.filter(|other| self.can_merge && **other != work.base) {
             let from = self.start_of_change(other, work)?;
-            let merged = self.merge(from.as_deref(), [other, &work.head])?;
+            let mut merged = self.merge(from.as_deref(), [other, &work.head])?;
+            // The conflict may be in the commits below the work, which `other` has replaced by a squash or a rebase. The merge
+            // queue leaves those out.
+            if !merged.is_clean && from.is_none() && builds_on == BuildsOn::Base {
+                merged = self.combine(target, other, work, &[], false)?.merged;
+            }
             if !merged.is_clean {
                 return self.conflict_in_words(target, work, &merged.conflicts()).map(Some);
             }

@@ -33,7 +33,7 @@ pub(crate) use commits::Logged;
 pub use erase::{PUBLISHED, USERS_REFERENCES};
 pub use ledger::REBASED;
 pub(crate) use ledger::Target;
-pub(crate) use locating::{BranchFacts, Search};
+pub(crate) use locating::{BranchFacts, BuildsOn, Search};
 pub(crate) use replay::{Omitted, Replayed};
 pub(crate) use repository::Repository;
 pub(crate) use summary::{BranchSummary, Misfit, Seat, Tips};

@@ -18,7 +18,7 @@ use crate::store::ops::{
     StoredResult, description_of, find_settings, find_task, foundations, has_open_reply,
     stored_results, watched_results, worktrees_of,
 };
-use crate::worktree::{Foundation, Repository, Search, Session, WorktreeError};
+use crate::worktree::{BuildsOn, Foundation, Repository, Search, Session, WorktreeError};
 
 pub(super) async fn result_of(services: &Services, tree_id: &str) -> Option<StoredResult> {
     services.read(|| stored_results(Some(vec![tree_id.into()]))).await.pop()
@@ -60,7 +60,11 @@ pub(in crate::actors::executor) async fn check_needed(
 ) -> Result<(), LaunchFailure> {
     let Some(session) = session.filter(|session| session.is_repair) else { return Ok(()) };
     let Session { work, base_branch, .. } = session.clone();
-    let locate = move |it: &Repository| it.locate(&it.target(&base_branch)?, &work, Search::Always);
+    let builds_on =
+        if session.foundations.is_empty() { BuildsOn::Base } else { BuildsOn::OtherBranch };
+    let locate = move |it: &Repository| {
+        it.locate(&it.target(&base_branch)?, &work, builds_on, Search::Always)
+    };
     match in_repository(checkout, locate).await {
         Ok(facts) if facts.location == Location::BaseBranch => {
             Err(LaunchFailure::Stopped(EndedBy::Cancel))
