@@ -23,7 +23,8 @@ pub async fn billing_warning(
     let limit = refusing_bills(&quotas, limits);
     let instead = if bill.has_login { " instead of using your login" } else { "" };
     let login = match bill.options_for_login() {
-        Some(options) => format!("give `{options}` when you queue or edit it"),
+        Some(options) if bill.has_login => format!("give `{options}` when you queue or edit it"),
+        Some(options) => format!("log in, and give `{options}` when you queue or edit it"),
         None if bill.is_fixed() => "cancel it, and queue it again without that setting".into(),
         None => "remove that setting".into(),
     };

@@ -142,6 +142,27 @@ fn a_key_that_wins_over_the_login_is_named_and_holds_only_its_own_tasks() {
 }
 
 #[test]
+fn the_advice_against_a_bill_covers_the_whole_batch_and_asks_for_a_missing_login() {
+    on_sqlite(|bench| {
+        plan(bench, &[&*format!("work {LOGIN}"); 2]);
+        run(bench, &["limit", "set", "claude", "--reserve", "20%"]);
+        let words = "agent claude -n rows --each n=1,2 --env ANTHROPIC_API_KEY=dummy {n}";
+        let home = format!("--env=HOME={}", bench.file("").display());
+        exits(0, program(bench, &Vec::from_iter(words.split(' '))).arg(home));
+        work(bench, &[]);
+
+        let why = run(bench, &["why", "rows.1"]);
+        let (_, advice) = why.split_once("log in and run `leasehold ").expect(&why);
+        let (command, _) = advice.split_once('`').unwrap();
+        run(bench, &Vec::from_iter(command.split(' ')));
+        work(bench, &[]);
+        for row in ["rows.1", "rows.2"] {
+            assert_eq!(show(bench, row)["status"], "completed");
+        }
+    });
+}
+
+#[test]
 fn a_bill_that_only_an_attempt_shows_holds_the_limit() {
     let resets_at = SystemClock.now().round() + 9000.0;
     let info = json!({"status": "rejected", "isUsingOverage": true, "resetsAt": resets_at});

@@ -67,6 +67,10 @@ fn a_discard_needs_a_revert_that_passes_and_a_merge_brings_the_content_back() {
         repo.sh("touch ~/needed");
         assert_eq!(request(&["discard", "x"]), "A x A y");
         assert_has(repo.problem("x"), "not discarded: without it, the check");
+        assert_has(repo.run(&["why", "x"]), "`leasehold merge x` keeps it");
+        assert_eq!((&*request(&["merge", "x"]), &*repo.state("x")), ("A x A y", "merged"));
+        assert_eq!(repo.show("x")["work"]["state"], "ready");
+        assert_eq!(request(&["discard", "x"]), "A x A y");
         repo.sh("rm ~/needed; git rev-parse leasehold/x");
         assert_eq!(request(&["discard", "x"]), "A y");
         assert_eq!(

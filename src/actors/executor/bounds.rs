@@ -12,6 +12,7 @@ use crate::domain::quota::refusing_bills;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
 use crate::domain::standing::Standing;
+use crate::domain::words::short_id;
 use crate::environment::Variables;
 use crate::execution::LaunchFailure;
 use crate::launch::LaunchSettings;
@@ -42,20 +43,24 @@ pub(super) async fn admit(
     let Some(agent) = agent else { return Ok(()) };
     let quotas = services.read(|| list_quotas(services.clock.now())).await;
     let Some(limit) = refusing_bills(&quotas, used(needs)) else { return Ok(()) };
+    // The rows of a batch share their environment, so one edit must cover them all.
+    let subject = short_id(settings.batch.as_ref().unwrap_or(&task.id));
     let (worker, settings) = (variables(launch), settings.clone());
     let predict = off_thread(move || bill(agent, &settings, worker));
     let Ok(Ok(bill)) = timeout(READ_TIMEOUT, predict).await else {
         return Err(LaunchFailure::NotHere(format!("cannot read the login of {}", agent.title)));
     };
-    let Some(why) = refusal(&task.id, agent, &bill, limit) else { return Ok(()) };
+    let Some(why) = refusal(&subject, agent, &bill, limit) else { return Ok(()) };
     mark(services, &task.id, BILLED, true).await;
     Err(LaunchFailure::Billed(why))
 }
 
-fn refusal(task_id: &str, agent: &Agent, bill: &Bill, limit: &str) -> Option<String> {
+/// `subject` is the short id of the task or of its batch.
+fn refusal(subject: &str, agent: &Agent, bill: &Bill, limit: &str) -> Option<String> {
     let login = match bill.options_for_login() {
         Some(options) => format!(
-            "run `leasehold edit {task_id:.8} {options}` (and `schedule edit` if it has a schedule)"
+            "{}run `leasehold edit {subject} {options}` (and `schedule edit` if it has a schedule)",
+            if bill.has_login { "" } else { "log in and " }
         ),
         None if bill.is_fixed() => "cancel it and queue it again without that setting".into(),
         None => format!("remove that setting and run `leasehold limit open {limit}`"),

@@ -148,7 +148,7 @@ impl Queue {
                 "`leasehold prune TASK --worktrees` tries that again",
             );
         } else if stored.work.branch.is_none() {
-            return refused("it has no changes", "there is nothing to do");
+            return refused("it has no changes", "if other work waits for it, discard it instead");
         } else if let Some(error) = &entry.git.error {
             return refused(&format!("its repository cannot be read: {error}"), "try again");
         } else if stored.tree.remote.is_some() && result.state != ResultState::Taken {

@@ -166,6 +166,8 @@ pub(crate) enum MergeCost {
     MayRepair,
     /// It only runs the check again.
     Recheck,
+    /// It withdraws a discard that has failed.
+    Keep,
     /// It brings the merged branch up to date.
     Rebuild,
     /// Earlier repairs have failed, and it may pay for more.
@@ -227,7 +229,7 @@ pub(crate) fn next_steps(reason: WorkReason, facts: &Facts, means: &Means) -> Ve
             vec![diff, Some(Step::Discard(leave)), merge(MergeCost::Usual)]
         }
         WorkReason::ChangedSinceMerge => vec![diff, merge(MergeCost::Usual)],
-        WorkReason::RevertFailed => vec![merge_log],
+        WorkReason::RevertFailed => vec![merge_log, merge(MergeCost::Keep)],
         WorkReason::InMergedBranch => vec![means.branches.as_ref().map(take_merged)],
         // `git merge` would bring back what a rebase has replaced:
         //
@@ -362,6 +364,7 @@ impl Step {
             Step::Merge(_, MergeCost::Recheck) => {
                 "checks the work again once the base passes, instead of paying for a retry"
             }
+            Step::Merge(_, MergeCost::Keep) => "keeps it after all",
             Step::Merge(_, MergeCost::Rebuild) => "rebuilds the merged branch on its base",
             Step::Merge(_, MergeCost::MoreRepairs) => {
                 "may pay for more repairs, unless you fix its branch first"
