@@ -39,6 +39,8 @@ class RealAgentTest(StudioBench):
         (self.home / "claude").write_text(FAN_OUT)
         (self.home / "claude").chmod(0o755)
         self.env |= {"REAL_CLAUDE": shutil.which("claude"), "CLAUDE_CODE_MAX_RETRIES": "0"}
+        # Otherwise Claude Code recovers from the full context by summarizing its session.
+        self.env["DISABLE_COMPACT"] = "1"
         self.env["PATH"] = f"{self.home}:{self.env['PATH']}"
         (MOCK / "requests.jsonl").unlink(missing_ok=True)
         (MOCK / "fault.json").write_text('{"name": "401", "after": 1}')
