@@ -379,7 +379,8 @@ fn the_last_turn_has_only_the_changes_of_the_reply() {
             repo.work();
             last_turn()
         };
-        repo.stacked("own", &["--check", "test ! -e red"], "echo 1 >line; echo first >first");
+        let options = ["--check", "test ! -e red", "--max-failures", "1"];
+        repo.stacked("own", &options, "echo 1 >line; echo first >first");
         repo.work();
         assert_eq!(after_other_work("echo x >>a", "echo 2 >line"), "-1 +2");
         assert_eq!(after_other_work("echo y >>a", "echo 3 >line"), "-2 +3");
