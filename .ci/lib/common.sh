@@ -80,7 +80,7 @@ use_lionagi() {
     export LEASEHOLD_LIONAGI_PYTHON=$venv/bin/python LEASEHOLD_LIONAGI_VENV=$venv
 }
 
-use_linters() { python_tool linters ruff==0.17.8 mypy==2.5.0; }
+use_linters() { python_tool linters ruff==0.17.9 mypy==2.5.0; }
 
 # Building for a test reuses the dependencies of the tests.
 build_program() { cargo test --locked --quiet --no-run --test idle --message-format json-render-diagnostics >"$ARTIFACTS"; }
@@ -96,7 +96,7 @@ build_wheel() {
         "$venv/bin/maturin" build --locked --profile dev --features default --compression-method stored --out "$target/wheels"
 }
 
-use_maturin() { python_tool maturin maturin==1.16.0; }
+use_maturin() { python_tool maturin maturin==1.17.3; }
 
 # Provides what contrib/release needs to build for other systems.
 use_cross_tools() {

@@ -79,7 +79,7 @@ PATTERNS = [
     (
         "A page shows text, never HTML from users",
         r"src/(?!server/pages/markdown\.rs).*\.(rs|js)",
-        r"PreEscaped|innerHTML",
+        r"already_escaped|innerHTML",
     ),
     ("Tests report a skip through skips.rs", r"(src|tests)/(?!support/src/skips\.rs).*\.rs", r'"SKIPPED'),
 ]

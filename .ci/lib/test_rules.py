@@ -36,7 +36,7 @@ BROKEN = [
     ("typed", OPS, 'if ending.reason.summary.starts_with("exit code") {'),
     ("typed", OPS, 'error.to_string().contains(&format!("limit {name} is full"))'),
     ("done", OPS, "todo!()"),
-    ("HTML", "src/server/pages/a.rs", "PreEscaped(name)"),
+    ("HTML", "src/server/pages/a.rs", "Html::from_already_escaped(name)"),
     ("HTML", "src/server/assets/script.js", "row.innerHTML = name"),
     ("skip", "tests/cli/a.rs", 'eprintln!("SKIPPED: hidden by the harness")'),
     ("machine", "docs/a.md", os.path.join("/home", "user")),

@@ -14,7 +14,7 @@ use leasehold::domain::batch::{Batch, BatchCounts};
 use leasehold::domain::results::{ResultColumn, text_of};
 use leasehold::domain::status::Status;
 use leasehold::domain::words::shortened;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use results::{Results, View};
 
@@ -124,7 +124,7 @@ pub(super) async fn list(web: Data<Web>, request: HttpRequest) -> HttpResponse {
 }
 
 /// One batch of a list, with the reason why it is waiting.
-pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Markup {
+pub(super) fn line(batch: &Batch, reason: Option<&str>) -> Html {
     html! {
         div.batch {
             (labelled_mark(look_of_batch(batch), words(batch.status_in_words())))
@@ -155,7 +155,7 @@ fn look_of_batch(batch: &Batch) -> &'static str {
     }
 }
 
-fn bar(batch: &Batch) -> Markup {
+fn bar(batch: &Batch) -> Html {
     use WorkState::{Done, Dropped, NeedsYou, Ready, Running, Taken, Unknown};
     let counts = &batch.counts;
     let [good, bad, asks, off, run] = match &batch.work {
@@ -246,7 +246,7 @@ fn head(
     no_merge: Option<&Problem>,
     prices: &BatchPrices,
     reader: &Reader,
-) -> Markup {
+) -> Html {
     let counts = &batch.counts;
     let status = words(batch.status_in_words());
     let look = look_of_batch(batch);
@@ -288,7 +288,7 @@ fn head(
 }
 
 /// The first pieces of work that need their user, or the first plain commands with a warning.
-async fn attention(web: &Web, batch: &Batch, reader: &Reader) -> Answer<Markup> {
+async fn attention(web: &Web, batch: &Batch, reader: &Reader) -> Answer<Html> {
     let (tasks, total) = if batch.work.is_some() {
         web.needing_user(batch, MAX_FLAGGED).await?
     } else {
@@ -313,7 +313,7 @@ async fn tasks(
     places: &[BatchTask],
     results: &Results,
     reader: &Reader,
-) -> Answer<Markup> {
+) -> Answer<Html> {
     let provenance = results.provenance(places);
     let results = &results.columns;
     let ids = places.iter().map(|place| place.task_id.clone()).collect();
@@ -352,7 +352,7 @@ fn row(
     task: Option<&Task>,
     seconds: Option<&f64>,
     reader: &Reader,
-) -> Markup {
+) -> Html {
     let name = harmless(&task.and_then(|task| task.name.clone()).unwrap_or_else(|| place.name()));
     html! {
         tr {

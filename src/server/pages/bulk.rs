@@ -15,7 +15,7 @@ use leasehold::domain::words::{plural, short_id};
 use leasehold::store::Run;
 use leasehold::types::AgentOutcome;
 use leasehold::{Error, Queue};
-use maud::{Markup, html};
+use maud::{Html, html};
 use tokio::sync::Mutex;
 
 use super::batches::Tab;
@@ -172,7 +172,7 @@ impl Outcome {
         Ok(())
     }
 
-    fn page(self, buttons: &Markup) -> Reply {
+    fn page(self, buttons: &Html) -> Reply {
         let left_out: usize = self.left_out.iter().map(|(_, named)| named.count).sum();
         let main = html! {
             div {
@@ -213,7 +213,7 @@ fn in_words(reason: &LeftOutReason) -> String {
     }
 }
 
-fn group(title: &str, named: &Named) -> Markup {
+fn group(title: &str, named: &Named) -> Html {
     html! {
         div.why {
             span.n.num { (named.count) }

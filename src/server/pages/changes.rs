@@ -9,7 +9,7 @@ use leasehold::client::{WorkReason, WorkState, WorkSummary};
 use leasehold::domain::words::plural;
 use leasehold::domain::worktree::Worktree;
 use leasehold::internal::{last_turn, range_of};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::diff::{self, Listing, Shown, View};
 use super::round::merged_url;
@@ -127,8 +127,8 @@ pub(super) fn branch(
     detail: &TaskDetail,
     whole: &WholeTask,
     changes: &TaskChanges,
-    takeover: Markup,
-) -> Markup {
+    takeover: Html,
+) -> Html {
     let Some(tree) = &whole.definition.worktree else { return html! {} };
     let has_ended = detail.task.has_ended();
     // No event announces the removal of a tree, so the script polls for it.
@@ -181,7 +181,7 @@ pub(super) fn branch(
 }
 
 /// The diff, file by file.
-pub(super) async fn files(detail: &TaskDetail, changes: &TaskChanges, view: &View) -> Markup {
+pub(super) async fn files(detail: &TaskDetail, changes: &TaskChanges, view: &View) -> Html {
     let (id, is_last_turn) = (&detail.task.id, changes.is_last_turn);
     let all = changes.stat.unwrap_or_default().files;
     let tab = |name: &str, files: String, all_turns: bool| {

@@ -1,7 +1,7 @@
 //! The turns of a conversation on the page of a task: each prompt and its answer, and the checks of earlier turns.
 
 use leasehold::client::{CheckResult, Turn, WorkReason};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::report::excerpt;
 use super::{evidence, mark, markdown, with_code, words};
@@ -36,7 +36,7 @@ pub(super) struct Conversation<'a> {
 
 impl Conversation<'_> {
     /// The part exists while it is empty, so that a refresh can fill it.
-    pub(super) fn render(&self) -> Markup {
+    pub(super) fn render(&self) -> Html {
         let has_words = self.turns.iter().any(|it| it.prompt.is_some() || it.task.answer.is_some());
         html! {
             section.card.result data-part="result" aria-label="Conversation" hidden[!has_words] {
@@ -57,11 +57,11 @@ impl Conversation<'_> {
         }
     }
 
-    fn earlier(&self, turns: &[Turn]) -> Markup {
+    fn earlier(&self, turns: &[Turn]) -> Html {
         html! { @for turn in turns { div.turn { (self.prompt(turn)) (self.answer(turn, None)) (evidence::check(turn)) } } }
     }
 
-    fn prompt(&self, turn: &Turn) -> Markup {
+    fn prompt(&self, turn: &Turn) -> Html {
         let Some(prompt) = &turn.prompt else { return html! {} };
         let text = Terminal::default().plain(prompt.trim().as_bytes());
         html! {
@@ -77,7 +77,7 @@ impl Conversation<'_> {
         }
     }
 
-    fn answer(&self, Turn { task, has_ended, .. }: &Turn, room: Option<&Room>) -> Markup {
+    fn answer(&self, Turn { task, has_ended, .. }: &Turn, room: Option<&Room>) -> Html {
         let [duration, cost, _] = task.facts();
         // A turn shows how it has ended itself. The heading has the state of the whole work.
         let status = match task.work.reason {

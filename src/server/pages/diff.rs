@@ -16,7 +16,7 @@ use actix_web::HttpRequest;
 use actix_web::web::Query;
 use leasehold::domain::words::plural;
 use leasehold::internal::{DiffFile, PatchOptions};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Deserialize;
 
 use self::code::Code;
@@ -65,11 +65,11 @@ impl View {
     }
 }
 
-pub(super) fn size(stat: Stat) -> Markup {
+pub(super) fn size(stat: Stat) -> Html {
     html! { span { (plural(stat.files, "file")) " " (file::counts(stat.insertions, stat.deletions)) } }
 }
 
-pub(super) fn file_list(listing: &Listing) -> Markup {
+pub(super) fn file_list(listing: &Listing) -> Html {
     html! {
         @if !listing.files.is_empty() {
             nav.files aria-label="Changed files" data-scroll {
@@ -88,7 +88,7 @@ pub(super) struct Shown<'a> {
     pub url: String,
     pub notes: &'a [String],
     /// The links to other diffs of the page.
-    pub tabs: Markup,
+    pub tabs: Html,
     pub download: Option<String>,
     /// The command that shows all of it.
     pub command: String,
@@ -96,7 +96,7 @@ pub(super) struct Shown<'a> {
 
 impl Shown<'_> {
     /// The part exists while it is empty, so that a refresh can fill it.
-    pub(super) async fn render(&self, view: &View) -> Markup {
+    pub(super) async fn render(&self, view: &View) -> Html {
         let (files, unlisted) = self.listing.map_or((&[][..], 0), |it| (&it.files, it.unlisted));
         let from_git = self.listing.is_some_and(|listing| !listing.is_stored());
         let hides_whitespace = view.hide_whitespace && from_git;
@@ -143,7 +143,7 @@ fn first_lines(
     listing: &Listing,
     url: &str,
     hides_whitespace: bool,
-) -> Result<HashMap<usize, Markup>, String> {
+) -> Result<HashMap<usize, Html>, String> {
     let mut room = MAX_INLINE_LINES;
     let small = listing
         .files

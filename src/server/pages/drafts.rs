@@ -6,7 +6,7 @@ use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::domain::words::short_id;
 use leasehold::internal::{drafts, save_draft};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Value, json};
 
 use super::Reader;
@@ -39,7 +39,7 @@ pub(super) async fn save(web: Data<Web>, request: HttpRequest, body: Payload) ->
 }
 
 /// Hands the script the draft of the conversation that begins with this task.
-pub(super) async fn of_conversation(reader: &Reader, task_id: &str) -> Answer<Markup> {
+pub(super) async fn of_conversation(reader: &Reader, task_id: &str) -> Answer<Html> {
     let parts = parts(reader, |id, _| id == task_id).await?;
     Ok(html! {
         div hidden data-part="draft" data-task=(task_id) data-author=[reader.queue.identity()] data-parts=(parts) {}
@@ -47,7 +47,7 @@ pub(super) async fn of_conversation(reader: &Reader, task_id: &str) -> Answer<Ma
 }
 
 /// Hands the script the unsent comments for the work in a merged branch. Each belongs to the draft of its recipient.
-pub(super) async fn of_recipients(reader: &Reader, recipients: &[Recipient]) -> Answer<Markup> {
+pub(super) async fn of_recipients(reader: &Reader, recipients: &[Recipient]) -> Answer<Html> {
     let is_comment =
         |id: &str, part: &str| part != REPLY && recipients.iter().any(|it| it.id == id);
     let parts = parts(reader, is_comment).await?;
@@ -64,7 +64,7 @@ async fn parts(reader: &Reader, is_wanted: impl Fn(&str, &str) -> bool) -> Answe
 }
 
 /// Links to the conversations in which the reader has an unsent draft.
-pub(super) async fn reminder(reader: &Reader) -> Answer<Markup> {
+pub(super) async fn reminder(reader: &Reader) -> Answer<Html> {
     if !reader.may_operate() {
         return Ok(html! {});
     }

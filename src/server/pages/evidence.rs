@@ -3,13 +3,13 @@
 use leasehold::client::{CheckResult, Turn, WorkSummary};
 use leasehold::domain::describe::quoted;
 use leasehold::internal::outdated_check;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::view::harmless::harmless;
 
 /// The card for the last turn, without the findings that the head of the page has `said`. The part exists while it is empty, so
 /// that a refresh can fill it.
-pub(super) fn card(work: &WorkSummary, turns: &[Turn], said: &str) -> Markup {
+pub(super) fn card(work: &WorkSummary, turns: &[Turn], said: &str) -> Html {
     let mut findings = work.evidence.as_ref().map(|it| it.findings()).unwrap_or_default();
     findings.retain(|finding| !said.contains(finding));
     let output = work.evidence.iter().flat_map(|it| &it.old_output);
@@ -44,7 +44,7 @@ fn capitalized(words: &str) -> String {
 }
 
 /// The result of the check of a turn, with the output of a failure.
-pub(super) fn check(Turn { task, check, has_ended, .. }: &Turn) -> Markup {
+pub(super) fn check(Turn { task, check, has_ended, .. }: &Turn) -> Html {
     let command = check.as_deref().map(|argv| match argv {
         [_, option, line] if option == "-c" => line.clone(),
         argv => argv.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" "),

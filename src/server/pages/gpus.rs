@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use leasehold::domain::gpus::in_words;
 use leasehold::types::{GpuState, WorkerGpus};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::view::harmless::harmless;
 use crate::view::times::now;
 
 /// One line for each device, with its holder, and what to do about those that tasks cannot have.
-pub(super) fn devices(gpus: &WorkerGpus) -> Markup {
+pub(super) fn devices(gpus: &WorkerGpus) -> Html {
     html! {
         @if !gpus.devices.is_empty() {
             ul.gpus aria-label="GPUs" {
@@ -32,7 +32,7 @@ pub(super) fn devices(gpus: &WorkerGpus) -> Markup {
 }
 
 /// The waiting tasks that need more GPUs than any worker has: how many GPUs, and how many tasks.
-pub(super) fn unfit(counts: &BTreeMap<usize, usize>) -> Markup {
+pub(super) fn unfit(counts: &BTreeMap<usize, usize>) -> Html {
     html! {
         @for (needed, tasks) in counts {
             p.note {

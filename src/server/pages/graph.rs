@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use leasehold::client::{DependencyGraph, GraphNode};
 use leasehold::domain::harmless::cut;
 use leasehold::domain::status::Status;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{mark_of, words};
 use crate::view::harmless::harmless;
@@ -28,7 +28,7 @@ struct More {
     level: i32,
 }
 
-pub(super) fn picture(graph: &DependencyGraph) -> Markup {
+pub(super) fn picture(graph: &DependencyGraph) -> Html {
     let more: Vec<More> = (graph.nodes.iter().enumerate())
         .flat_map(|(node, of)| {
             [(of.more_dependencies, of.level - 1), (of.more_dependents, of.level + 1)]
@@ -84,7 +84,7 @@ fn layout(levels: impl Iterator<Item = i32>) -> (Vec<Point>, Point) {
     (places.into_iter().map(point).collect(), size)
 }
 
-fn arrow(from: Point, to: Point, is_solid: bool) -> Markup {
+fn arrow(from: Point, to: Point, is_solid: bool) -> Html {
     let (x1, y1, x2, y2) = (from.0 + WIDTH, from.1 + HEIGHT / 2, to.0, to.1 + HEIGHT / 2);
     let (bend, end) = (x2.saturating_sub(24), x2.saturating_sub(6));
     let gap = COLUMN - WIDTH;
@@ -103,7 +103,7 @@ fn arrow(from: Point, to: Point, is_solid: bool) -> Markup {
     }
 }
 
-fn node(node: &GraphNode, (x, y): Point, is_own: bool) -> Markup {
+fn node(node: &GraphNode, (x, y): Point, is_own: bool) -> Html {
     let status = node.status.map_or("removed", Status::as_str);
     let status = if node.needs_attention { "attention" } else { status };
     let mark = if node.status.is_some() { mark_of(status) } else { "off" };

@@ -2,7 +2,7 @@
 
 use leasehold::domain::reason::ReasonCode;
 use leasehold::store::{EndedAttempt, HistoryEntry, Run};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::length;
 use crate::view::times::{exact_clock, now, short_time};
@@ -69,7 +69,7 @@ fn parts(task: &Run, history: &[HistoryEntry], ends: &[f64], now: f64) -> Vec<Pa
 }
 
 /// Draws the life of a task.
-pub(super) fn line(task: &Run, history: &[HistoryEntry], attempts: &[EndedAttempt]) -> Markup {
+pub(super) fn line(task: &Run, history: &[HistoryEntry], attempts: &[EndedAttempt]) -> Html {
     let ends: Vec<f64> = attempts.iter().map(|attempt| attempt.ended_at).collect();
     let (parts, is_open) = (parts(task, history, &ends, now()), !task.has_ended());
     let all: f64 = parts.iter().map(|part| part.to - part.from).sum::<f64>().max(0.001);

@@ -13,7 +13,7 @@ use leasehold::internal::doings;
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
 use leasehold::types::SubmitterFilter;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Deserialize;
 
 use super::costly::{Backlog, Price, run_question};
@@ -160,7 +160,7 @@ async fn task_list(
     filter: &TaskFilter,
     cursor: Option<&str>,
     reader: &Reader,
-) -> Result<Markup, Problem> {
+) -> Result<Html, Problem> {
     let page = listed(web, filter, cursor).await?;
     let count = page.count;
     let (unnarrowed, submitter) = split(filter);

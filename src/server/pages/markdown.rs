@@ -1,8 +1,8 @@
 //! The only HTML of a page that maud does not escape. The Markdown renderer has escaped it.
 
 use leasehold::domain::markdown;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
-pub(super) fn rendered(text: &str) -> Markup {
-    html! { div.markdown { (PreEscaped(markdown::html(text))) } }
+pub(super) fn rendered(text: &str) -> Html {
+    html! { div.markdown { (Html::from_already_escaped(markdown::html(text))) } }
 }

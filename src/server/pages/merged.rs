@@ -9,7 +9,7 @@ use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::MergedBranch;
 use leasehold::client::WorkState;
 use leasehold::internal::{MergedCommit, MergedReview, Reviewed, merged_branches, merged_review};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Deserialize;
 
 pub(super) use self::recipients::Recipient;
@@ -152,7 +152,7 @@ pub(super) async fn page(
 }
 
 /// The bar that sends the comments. It appears with the first one.
-fn bar(branch: &MergedBranch) -> Markup {
+fn bar(branch: &MergedBranch) -> Html {
     let price = Price::OF_REPLY;
     html! {
         form.card.reply aria-label="Comments" data-send data-repository=(branch.repository) data-branch=(branch.branch) {
@@ -163,7 +163,7 @@ fn bar(branch: &MergedBranch) -> Markup {
     }
 }
 
-fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: &Markup) -> Markup {
+fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: &Html) -> Html {
     let branch = &review.branch;
     let stat =
         Stat { files: branch.files, insertions: branch.insertions, deletions: branch.deletions };
@@ -193,7 +193,7 @@ fn summary(review: &MergedReview, listing: &Listing, reader: &Reader, reminder: 
     }
 }
 
-fn commit(MergedCommit { id, subject, result, .. }: &MergedCommit, reader: &Reader) -> Markup {
+fn commit(MergedCommit { id, subject, result, .. }: &MergedCommit, reader: &Reader) -> Html {
     html! {
         li {
             div {

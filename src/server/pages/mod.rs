@@ -40,7 +40,7 @@ use leasehold::client::{Tone, WorkReason, WorkState, WorkSummary};
 use leasehold::domain::event::EventId;
 use leasehold::domain::words::plural;
 use leasehold::types::SubmitterFilter;
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 use serde_json::json;
 
 use self::costly::Price;
@@ -83,7 +83,7 @@ const DAY: f64 = 86400.0;
 /// A page without the parts that all pages have.
 pub(super) struct Page {
     title: String,
-    main: Markup,
+    main: Html,
 }
 
 /// Who looks at a page.
@@ -266,7 +266,7 @@ struct Place<'a> {
 }
 
 /// A page with its head. Without a place it is for people who are not signed in.
-fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
+fn whole(page: &Page, place: Option<Place<'_>>) -> Html {
     html! {
         (DOCTYPE)
         html lang="en" {
@@ -318,7 +318,7 @@ fn whole(page: &Page, place: Option<Place<'_>>) -> Markup {
 }
 
 /// A sentence whose commands are between backticks.
-fn with_code(text: &str) -> Markup {
+fn with_code(text: &str) -> Html {
     html! {
         @for (index, part) in harmless(text).split('`').enumerate() {
             @if index.is_multiple_of(2) { (part) } @else { code { (part) } }
@@ -327,24 +327,24 @@ fn with_code(text: &str) -> Markup {
 }
 
 /// A command with a button that copies it.
-fn copyable(command: &str) -> Markup {
+fn copyable(command: &str) -> Html {
     html! { code.copy { (harmless(command)) } " " button.small type="button" data-copy { "Copy" } }
 }
 
 /// The sign of a status. Its shape says the same as its colour.
-fn mark(status: &str) -> Markup {
+fn mark(status: &str) -> Html {
     labelled_mark(status, words(status))
 }
 
-fn task_mark(task: &Task) -> Markup {
+fn task_mark(task: &Task) -> Html {
     labelled_mark(shown_status(task), &state_of(task))
 }
 
-fn work_mark(work: &WorkSummary) -> Markup {
+fn work_mark(work: &WorkSummary) -> Html {
     labelled_mark(look_of(work), work.state.as_str())
 }
 
-fn labelled_mark(status: &str, label: &str) -> Markup {
+fn labelled_mark(status: &str, label: &str) -> Html {
     html! { i class={ "mark " (mark_of(status)) } role="img" aria-label=(label) {} }
 }
 
@@ -429,7 +429,7 @@ fn length(seconds: f64) -> String {
 }
 
 /// A moment, with the exact time for those who point at it.
-fn moment(at: Option<Time>, seconds: f64) -> Markup {
+fn moment(at: Option<Time>, seconds: f64) -> Html {
     let exact = at.map(|at| json!(at).as_str().unwrap_or_default().to_owned());
     html! { time datetime=[exact.clone()] title=(times::time(seconds)) { (times::short_time(seconds)) } }
 }
@@ -445,7 +445,7 @@ fn row(
     change: Option<String>,
     retry: Option<&Retry>,
     reader: &Reader,
-) -> Markup {
+) -> Html {
     let is_over = task.is_over();
     // The reason of a failure says more than its last line.
     let last = task.note.as_deref().filter(|_| !task.is_running()).or(last);
@@ -487,7 +487,7 @@ fn row(
 }
 
 /// A button that calls the API, and cannot pay an agent. With `ask`, the first click only changes its text to this question.
-fn button(name: &str, path: &str, ask: Option<&str>) -> Markup {
+fn button(name: &str, path: &str, ask: Option<&str>) -> Html {
     priced_button(name, path, ask, Price::Free, None)
 }
 
@@ -498,7 +498,7 @@ fn priced_button(
     ask: Option<&str>,
     price: Price,
     refusal: Option<&Problem>,
-) -> Markup {
+) -> Html {
     html! {
         button type="button" data-post={ (ROOT) (path) } data-ask=[ask] disabled[refusal.is_some()]
             data-pays=[price.label()] title=[title(price, refusal)] { (name) }
@@ -515,7 +515,7 @@ fn tooltip(problem: &Problem) -> String {
 }
 
 /// Says why the control with this name is disabled, if it is.
-fn refusal(name: &str, problem: Option<&Problem>) -> Markup {
+fn refusal(name: &str, problem: Option<&Problem>) -> Html {
     html! {
         @if let Some(Problem { detail, code, .. }) = problem {
             p.refusal {
@@ -535,7 +535,7 @@ fn counted(count: usize, one: &str) -> String {
 }
 
 /// Makes the count of a section add up to that of the headline.
-fn in_batches(count: usize) -> Markup {
+fn in_batches(count: usize) -> Html {
     html! { @if count > 0 { ", and " (number(count)) " in batches" } }
 }
 
@@ -545,7 +545,7 @@ fn group_url(group: TaskGroup) -> String {
 }
 
 /// A link to the tasks of a submitter.
-fn submitter_link(name: &str) -> Markup {
+fn submitter_link(name: &str) -> Html {
     let filter = TaskFilter::All.submitted_by(Some(SubmitterFilter::new(name)));
     html! { a href=(lists::url(&filter, None)) { (harmless(name)) } }
 }

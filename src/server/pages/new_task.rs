@@ -4,7 +4,7 @@ use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::Spec;
 use leasehold::domain::agent_options::Access;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Map, Value, json};
 
 use super::costly::Price;
@@ -222,7 +222,7 @@ async fn form(
     Ok(Page { title: "New task".into(), main })
 }
 
-fn repository(known: &[Repository], fields: &Fields) -> Markup {
+fn repository(known: &[Repository], fields: &Fields) -> Html {
     html! {
         label.wide { "Repository" select name="cwd" required {
             @for Repository { path, has_check } in known {
@@ -235,11 +235,11 @@ fn repository(known: &[Repository], fields: &Fields) -> Markup {
     }
 }
 
-fn unusable(known: &[Repository]) -> Markup {
+fn unusable(known: &[Repository]) -> Html {
     html! { @for problem in known.iter().filter_map(|it| it.has_check.as_ref().err()) { p.refusal.wide { (with_code(&problem.detail)) } } }
 }
 
-fn area(name: &str, label: &str, fields: &Fields, is_required: bool) -> Markup {
+fn area(name: &str, label: &str, fields: &Fields, is_required: bool) -> Html {
     html! {
         // A browser drops the first line break of the element.
         label.wide { (label) textarea.mono[name != "prompt"] name=(name) rows=(if name == "prompt" { 6 } else { 2 })
@@ -247,7 +247,7 @@ fn area(name: &str, label: &str, fields: &Fields, is_required: bool) -> Markup {
     }
 }
 
-fn prompt(web: &Web, fields: &Fields) -> Markup {
+fn prompt(web: &Web, fields: &Fields) -> Html {
     let levels = [Access::Read, Access::Edit, Access::Full];
     let highest = if web.reviewer.is_some() { Some(Access::Edit) } else { web.agents.access };
     let levels = levels.into_iter().filter(|level| Some(*level) <= highest);
@@ -263,7 +263,7 @@ fn prompt(web: &Web, fields: &Fields) -> Markup {
     }
 }
 
-fn not_allowed(is_agent: bool) -> Markup {
+fn not_allowed(is_agent: bool) -> Html {
     html! {
         section.card.first {
             p {

@@ -15,7 +15,7 @@ use leasehold::domain::why::{Finding, TASK};
 use leasehold::internal::{Board, BoardCounts, BoardList, BoardRow, Sort, board, of_limits};
 use leasehold::process::slot::Slot;
 use leasehold::store::Run;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::costly::Backlog;
 use super::{
@@ -59,7 +59,7 @@ struct Reason {
     some: Vec<(String, String)>,
 }
 
-async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Problem> {
+async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Html, Problem> {
     let slots = Slot::paths(&web.state_dir, &web.store_id).unwrap_or_default();
     let mut board = board(&web.impatient(), &slots, MAX_ROWS).await?;
     board.needs_you.rows.truncate(MAX_ENDED);
@@ -179,7 +179,7 @@ async fn main(web: &Web, reader: &Reader, is_refresh: bool) -> Result<Markup, Pr
 }
 
 /// A batch that waits says why, unless some of its tasks are running.
-fn batch(web: &Web, state: &BatchState, limits: &[Limit]) -> Markup {
+fn batch(web: &Web, state: &BatchState, limits: &[Limit]) -> Html {
     let waiting = state
         .waiting
         .as_ref()
@@ -193,12 +193,12 @@ fn batch(web: &Web, state: &BatchState, limits: &[Limit]) -> Markup {
 }
 
 /// The link to the tasks that a section leaves out.
-fn more(url: &str, count: Option<String>) -> Markup {
+fn more(url: &str, count: Option<String>) -> Html {
     html! { @if let Some(count) = count { p.more { a href=(url) { "and " (count) " more" } } } }
 }
 
 /// Each count links to what it counts.
-fn headline(counts: &BoardCounts) -> Markup {
+fn headline(counts: &BoardCounts) -> Html {
     let is_idle = counts.running + counts.interrupted + counts.waiting == 0;
     let counts = [
         (group_url(TaskGroup::Running), counts.running, "running"),
@@ -225,7 +225,7 @@ fn needs(
     groups: &[Reason],
     missed: &[MissedRuns],
     paused: &[Pause],
-) -> Markup {
+) -> Html {
     let mut needs: Vec<String> = Vec::new();
     if board.workers.is_empty() && board.counts.waiting + board.counts.interrupted > 0 {
         needs.push("No worker is running, so no task can start.".into());
@@ -328,7 +328,7 @@ fn group(task: &Run, found: &[Finding], limits: &[Limit]) -> Reason {
 }
 
 /// Links to tasks.
-fn named(tasks: &[(String, String)]) -> Markup {
+fn named(tasks: &[(String, String)]) -> Html {
     html! {
         @for (index, (id, name)) in tasks.iter().enumerate() {
             @if index > 0 { ", " }
@@ -337,7 +337,7 @@ fn named(tasks: &[(String, String)]) -> Markup {
     }
 }
 
-fn waiting(group: &Reason, backlog: &Backlog, reader: &Reader) -> Markup {
+fn waiting(group: &Reason, backlog: &Backlog, reader: &Reader) -> Html {
     html! {
         div.why {
             span.n.num { (number(group.count)) }

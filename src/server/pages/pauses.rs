@@ -3,7 +3,7 @@
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::domain::pause::{Pause, Scope as Paused};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::costly::Backlog;
 use super::post::{Reply, receive};
@@ -35,7 +35,7 @@ pub(super) async fn resume(web: Data<Web>, request: HttpRequest, body: Payload) 
 }
 
 /// The form that pauses the whole queue, unless it is paused.
-pub(super) fn form(pauses: &[Pause], reader: &Reader) -> Markup {
+pub(super) fn form(pauses: &[Pause], reader: &Reader) -> Html {
     html! {
         div data-part="pause" {
             @if reader.may_operate() && pauses.iter().all(|pause| pause.scope != Paused::Queue) {
@@ -48,7 +48,7 @@ pub(super) fn form(pauses: &[Pause], reader: &Reader) -> Markup {
     }
 }
 
-pub(super) fn list(pauses: &[Pause], backlog: &Backlog, reader: &Reader) -> Markup {
+pub(super) fn list(pauses: &[Pause], backlog: &Backlog, reader: &Reader) -> Html {
     html! {
         section.card.paused data-part="pauses" hidden[pauses.is_empty()] {
             @for pause in pauses {

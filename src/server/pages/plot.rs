@@ -4,7 +4,7 @@ use indexmap::IndexSet;
 use leasehold::domain::results::number_in;
 use leasehold::domain::words::shortened;
 use leasehold::internal::Sort;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::view::harmless::harmless;
 use crate::view::results::significant;
@@ -22,7 +22,7 @@ const MAX_ROWS: usize = 4;
 const LOGARITHMIC: f64 = 100.0;
 
 /// A curve with the area below it.
-pub(super) fn area(values: &[f64], colour: &str, about: &str) -> Markup {
+pub(super) fn area(values: &[f64], colour: &str, about: &str) -> Html {
     let top = values.iter().copied().fold(0.0, f64::max).max(f64::MIN_POSITIVE);
     let step = WIDTH / (values.len().max(2) - 1) as f64;
     let point = |(index, value): (usize, &f64)| {
@@ -117,7 +117,7 @@ impl Axis {
 }
 
 /// Percentages keep the labels at their size on any screen.
-pub(super) fn scatter(points: &[Point<'_>], about: &str) -> Markup {
+pub(super) fn scatter(points: &[Point<'_>], about: &str) -> Html {
     let x = Axis::of_texts(&points.iter().map(|point| point.x).collect::<Vec<_>>());
     let y = Axis::of_numbers(&points.iter().map(|point| point.y).collect::<Vec<_>>(), false);
     let (across, up) = (

@@ -7,7 +7,7 @@ use leasehold::client::{
     WorkState,
 };
 use leasehold::domain::markdown::prose;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Deserialize;
 
 use super::round::{self, Round};
@@ -55,7 +55,7 @@ pub(super) async fn page(
     .await
 }
 
-fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Markup) -> Markup {
+fn main(report: &Report, night: &Timeline, since: Option<&str>, reminder: &Html) -> Html {
     let (counts, notices) = (report.counts, report.notices());
     let more = |count: usize, url: &str| {
         html! {
@@ -166,15 +166,15 @@ fn task_url(id: &str) -> String {
     format!("/tasks/{id}")
 }
 
-fn entry(status: &str, url: &str, label: &str, body: Markup) -> Markup {
+fn entry(status: &str, url: &str, label: &str, body: Html) -> Html {
     marked_entry(mark(status), url, label, body)
 }
 
-fn marked_entry(mark: Markup, url: &str, label: &str, body: Markup) -> Markup {
+fn marked_entry(mark: Html, url: &str, label: &str, body: Html) -> Html {
     html! { div.entry { (mark) div { a href=(url) { b { (harmless(label)) } } (body) } } }
 }
 
-fn held_result(held: &HeldResult) -> Markup {
+fn held_result(held: &HeldResult) -> Html {
     let words = html! { " " span.soft { (held.in_words()) } };
     match held.state {
         Some(state) => {
@@ -203,7 +203,7 @@ pub(super) fn excerpt(answer: &str, is_question: bool) -> String {
     [if rest.len() < text.len() { "… " } else { "" }, &rest.replace("\n\n", "\n")].concat()
 }
 
-fn result(task: &ReportedTask) -> Markup {
+fn result(task: &ReportedTask) -> Html {
     let facts: Vec<String> = task.facts().into_iter().filter(|fact| !fact.is_empty()).collect();
     let (output, mut problem) = (task.further_output(), task.problem());
     let is_only_asking = task.needs_reply()
@@ -232,7 +232,7 @@ fn result(task: &ReportedTask) -> Markup {
     marked_entry(work_mark(&task.work), &task_url(&task.id), &task.label, body)
 }
 
-fn notice(notice: &Notice) -> Markup {
+fn notice(notice: &Notice) -> Html {
     let url = match &notice.subject {
         NoticeSubject::Task(id) => task_url(id),
         NoticeSubject::Batch(id) => format!("/batches/{id}"),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use leasehold::domain::status::Status;
 use leasehold::store::Run;
-use maud::Markup;
+use maud::Html;
 
 use super::costly::Price;
 use super::priced_button;
@@ -31,7 +31,7 @@ pub(super) async fn read(web: &Web, tasks: &[Run]) -> Answer<BTreeMap<String, Re
 }
 
 impl Retry {
-    pub(super) fn button(&self, task: &Task) -> Markup {
+    pub(super) fn button(&self, task: &Task) -> Html {
         let path = format!("/tasks/{}/retry", task.id);
         let price = Price::of_task(task).max(self.of_dependents);
         priced_button("Retry", &path, self.question(task), price, self.refusal.as_ref())

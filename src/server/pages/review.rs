@@ -6,7 +6,7 @@ use leasehold::client::{ResultState, Turn, WorkReason};
 use leasehold::domain::worktree::Worktree;
 use leasehold::internal::has_lost_session;
 use leasehold::internal::{Reviewed, mark_reviewed, reviewed};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::costly::Price;
 use super::post::{Reply, receive};
@@ -52,7 +52,7 @@ pub(super) async fn mark(web: Data<Web>, request: HttpRequest, body: Payload) ->
 }
 
 /// The button that marks a result as reviewed. It names the commit on the page, so a newer one is not marked unseen.
-pub(super) fn toggle(task_id: &str, commit: &str, reviewed: Reviewed, key: Option<&str>) -> Markup {
+pub(super) fn toggle(task_id: &str, commit: &str, reviewed: Reviewed, key: Option<&str>) -> Html {
     html! {
         button type="button" data-review=(task_id) data-commit=(commit) aria-pressed=(reviewed == Reviewed::Yes) aria-keyshortcuts=[key] {
             @if reviewed != Reviewed::Yes && key.is_none() { "Mark reviewed" } @else { "Reviewed" }
@@ -120,7 +120,7 @@ pub(super) async fn bar(
     turns: &[Turn],
     round: &Round,
     reader: &Reader,
-) -> Answer<Markup> {
+) -> Answer<Html> {
     let is_agent = web.agents.kinds.contains(&whole.task.kind);
     let is_result = is_agent || whole.definition.worktree.is_some() || round.left.is_some();
     let Some(last) = turns.last().filter(|_| is_result) else { return Ok(html! {}) };
@@ -175,7 +175,7 @@ pub(super) async fn bar(
     })
 }
 
-fn reply(web: &Web, path: &str, is_new_session: bool, refusal: Option<&Problem>) -> Markup {
+fn reply(web: &Web, path: &str, is_new_session: bool, refusal: Option<&Problem>) -> Html {
     let is_refused = refusal.is_some();
     let label = if is_new_session { "Reply in a new session" } else { "Reply in the same session" };
     html! {

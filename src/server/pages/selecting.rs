@@ -2,7 +2,7 @@
 
 use leasehold::client::MOST_COUNTED;
 use leasehold::domain::status::Status;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::Reader;
 use crate::server::answers::Task;
@@ -32,7 +32,7 @@ impl Action {
         self.verb().to_lowercase()
     }
 
-    pub(super) fn button(self, text: &str) -> Markup {
+    pub(super) fn button(self, text: &str) -> Html {
         html! { button name="verb" value=(self.key()) { (text) } }
     }
 
@@ -48,9 +48,9 @@ pub(super) fn form(
     shown: &[Task],
     total: usize,
     statuses: &[Status],
-    rows: &Markup,
+    rows: &Html,
     reader: &Reader,
-) -> Markup {
+) -> Html {
     if !reader.may_operate() {
         return rows.clone();
     }
@@ -85,7 +85,7 @@ pub(super) fn form(
     }
 }
 
-pub(super) fn checkbox(task: &Task) -> Markup {
+pub(super) fn checkbox(task: &Task) -> Html {
     let name = harmless(task.name.as_ref().unwrap_or(&task.short_id));
     html! { input type="checkbox" name="id" value=(task.id) aria-label={ "Select " (name) }; }
 }

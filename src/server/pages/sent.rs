@@ -6,7 +6,7 @@ use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::domain::secret::masked;
 use leasehold::internal::{save_sent_comments, sent_comments};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -60,7 +60,7 @@ pub(super) async fn of_conversations(
     web: &Web,
     conversations: &[(&str, Option<&str>)],
     listing: Option<&Arc<Listing>>,
-) -> Answer<Markup> {
+) -> Answer<Html> {
     let mut shown = Vec::new();
     if let Some(listing) = listing {
         for (first_id, stored) in sent_comments(&web.queue).await? {

@@ -7,7 +7,7 @@ use actix_web::http::{Method, StatusCode};
 use actix_web::web::{self, Data, Path, Payload};
 use actix_web::{HttpMessage, HttpRequest, HttpResponse};
 use leasehold::process::peer::is_users_own;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -71,7 +71,7 @@ fn form(words: &str, problem: Option<&Problem>) -> HttpResponse {
     respond(status, "Sign in", main)
 }
 
-fn respond(status: StatusCode, title: &str, main: Markup) -> HttpResponse {
+fn respond(status: StatusCode, title: &str, main: Html) -> HttpResponse {
     let text = whole(&Page { title: title.into(), main }, None).into_string();
     HttpResponse::build(status).content_type("text/html; charset=utf-8").body(text)
 }
@@ -226,7 +226,7 @@ pub(super) fn session_of(web: &Web, request: &HttpRequest) -> Option<Caller> {
     web.access.caller(request).filter(|_| !request.headers().contains_key(header::AUTHORIZATION))
 }
 
-pub(super) fn footer(caller: &Caller, is_opened: bool) -> Markup {
+pub(super) fn footer(caller: &Caller, is_opened: bool) -> Html {
     html! {
         footer {
             span.soft {

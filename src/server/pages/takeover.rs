@@ -1,7 +1,7 @@
 //! The commands to run a result by hand, and to continue its agent's session.
 
 use leasehold::client::WorkSummary;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{Reader, copyable, with_code};
 use crate::server::Web;
@@ -9,11 +9,7 @@ use crate::server::problem::Problem;
 use crate::view::takeover::{Takeover, takeover};
 
 /// Empty for a reader who may only look, since the commands name the directory of an account.
-pub(super) async fn fold(
-    web: &Web,
-    work: &WorkSummary,
-    reader: &Reader,
-) -> Result<Markup, Problem> {
+pub(super) async fn fold(web: &Web, work: &WorkSummary, reader: &Reader) -> Result<Html, Problem> {
     if !reader.may_operate() {
         return Ok(html! {});
     }

@@ -11,7 +11,7 @@ use leasehold::domain::status::Status;
 use leasehold::domain::why::{Finding, STATUS};
 use leasehold::internal::{Sort, without_evidence};
 use leasehold::store::{HistoryEntry, Run};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Deserialize;
 
 use super::conversation::Conversation;
@@ -79,7 +79,7 @@ async fn main(
     attempt: Option<i32>,
     request: &HttpRequest,
     reader: &Reader,
-) -> Result<Markup, Problem> {
+) -> Result<Html, Problem> {
     let (task, run, round) = (&whole.task, &detail.task, &Round::of(request));
     let history = web.queue.history(&run.id).await?;
     let mut found = if task.is_over() { Vec::new() } else { web.why(run).await? };
@@ -135,7 +135,7 @@ async fn result(
     round: &Round,
     view: &View,
     reader: &Reader,
-) -> Result<Markup, Problem> {
+) -> Result<Html, Problem> {
     let trees =
         web.queue.worktrees(turns.iter().map(|turn| turn.task.id.clone()).collect()).await?;
     let detail = match turns.iter().map(|turn| &turn.task.id).rfind(|id| trees.contains_key(*id)) {
@@ -183,7 +183,7 @@ fn note(task: &Task) -> Option<&str> {
 }
 
 /// The line below the title.
-fn subtitle(task: &Task) -> Markup {
+fn subtitle(task: &Task) -> Html {
     let name = task.name.as_ref().filter(|_| task.title.is_some());
     let cost = task.total_cost.and_then(|cost| cost.in_words());
     let is_problem = mark_of(&task.status) == "bad";
@@ -220,7 +220,7 @@ fn state(task: &Task, run: &Run) -> String {
     }
 }
 
-fn actions(task: &Task, waits: bool, retry: Option<&Retry>) -> Markup {
+fn actions(task: &Task, waits: bool, retry: Option<&Retry>) -> Html {
     let path = |verb: &str| format!("/tasks/{}/{verb}", task.id);
     html! {
         div.buttons {
@@ -233,7 +233,7 @@ fn actions(task: &Task, waits: bool, retry: Option<&Retry>) -> Markup {
     }
 }
 
-fn why(found: &[Finding]) -> Markup {
+fn why(found: &[Finding]) -> Html {
     html! {
         section data-part="why" {
             h2 { "Why it is waiting" }
@@ -248,7 +248,7 @@ fn why(found: &[Finding]) -> Markup {
 }
 
 /// The end of the output. The script goes on from there, unless it is that of an earlier attempt.
-fn output(task: &Task, log: &LogPart, earlier: Option<i32>) -> Markup {
+fn output(task: &Task, log: &LogPart, earlier: Option<i32>) -> Html {
     let base = format!("{}/tasks/{}/log", crate::server::ROOT, task.id);
     let query = earlier.map(|attempt| format!("?attempt={attempt}")).unwrap_or_default();
     let is_live = !task.is_over() && earlier.is_none();
@@ -286,7 +286,7 @@ fn output(task: &Task, log: &LogPart, earlier: Option<i32>) -> Markup {
     }
 }
 
-fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
+fn facts(detail: &TaskDetail, whole: &WholeTask) -> Html {
     let (task, settings) = (&whole.task, detail.settings.as_ref());
     let timeout = settings.and_then(|settings| settings.timeout);
     let stops = timeout.zip(detail.summary.started_at).map(|(timeout, at)| at + timeout);
@@ -341,7 +341,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Markup {
     }
 }
 
-fn transitions(task: &Task, history: &[HistoryEntry]) -> Markup {
+fn transitions(task: &Task, history: &[HistoryEntry]) -> Html {
     html! {
         @if history.is_empty() { p.note.soft { "No transitions yet." } }
         dl {
@@ -365,7 +365,7 @@ fn transitions(task: &Task, history: &[HistoryEntry]) -> Markup {
 }
 
 /// The form that changes a waiting task. Empty fields change nothing.
-fn edit(detail: &TaskDetail) -> Markup {
+fn edit(detail: &TaskDetail) -> Html {
     // An earlier start time can start it at once.
     let price = Price::of_run(&detail.task).min(Price::Possible);
     let timeout = detail.settings.as_ref().and_then(|settings| settings.timeout);

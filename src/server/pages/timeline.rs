@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use leasehold::client::{Phase, Report, Timeline, TimelineRow};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{counted, length};
 use crate::view::harmless::{cut, harmless};
@@ -51,7 +51,7 @@ fn ticks(timeline: &Timeline) -> Vec<(String, String)> {
     times.filter(|at| *at <= timeline.until).map(tick).collect()
 }
 
-pub(super) fn timeline(report: &Report, timeline: &Timeline) -> Markup {
+pub(super) fn timeline(report: &Report, timeline: &Timeline) -> Html {
     if timeline.rows.is_empty() {
         return html! {};
     }
@@ -73,7 +73,7 @@ pub(super) fn timeline(report: &Report, timeline: &Timeline) -> Markup {
     }
 }
 
-fn row(timeline: &Timeline, row: &TimelineRow, grid: &Markup) -> Markup {
+fn row(timeline: &Timeline, row: &TimelineRow, grid: &Html) -> Html {
     let periods = |phase| row.periods.iter().filter(move |(other, ..)| *other == phase);
     let total = |phase| periods(phase).map(|(_, from, to)| to - from).reduce(|a, b| a + b);
     let about = PHASES
@@ -103,7 +103,7 @@ fn row(timeline: &Timeline, row: &TimelineRow, grid: &Markup) -> Markup {
 }
 
 /// It rises in steps, since an agent reports its cost when an attempt ends.
-fn cost(timeline: &Timeline, total: &str, grid: &Markup) -> Markup {
+fn cost(timeline: &Timeline, total: &str, grid: &Html) -> Html {
     let Some((_, top)) = timeline.cost.last().filter(|(_, top)| *top > 0.0) else {
         return html! {};
     };

@@ -3,7 +3,7 @@
 use leasehold::domain::batch::Batch;
 use leasehold::domain::words::shortened;
 use leasehold::internal::{Comparison, Configurations};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::results::View;
 use super::{MAX_VALUE, PAGE};
@@ -18,7 +18,7 @@ pub(super) async fn section(
     batch: &Batch,
     view: &View<'_>,
     has_results: bool,
-) -> Answer<Markup> {
+) -> Answer<Html> {
     if !has_results {
         return Ok(html! { section data-part="averages" hidden {} });
     }

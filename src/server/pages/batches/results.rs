@@ -5,7 +5,7 @@ use leasehold::client::BatchTask;
 use leasehold::domain::batch::Batch;
 use leasehold::domain::results::{ResultColumn, ResultColumns, number_in, text_of};
 use leasehold::domain::status::Status;
-use maud::{Markup, html};
+use maud::{Html, html};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::server::Web;
@@ -70,7 +70,7 @@ impl<'a> View<'a> {
     }
 
     /// A click sorts by the column, a result with its largest value first. Another click reverses the order.
-    pub fn heading(&self, batch: &Batch, name: &str, is_result: bool) -> Markup {
+    pub fn heading(&self, batch: &Batch, name: &str, is_result: bool) -> Html {
         let descending = format!("-{name}");
         let (order, mark, next) = match self.sort {
             Some(sort) if sort == descending => (Some("descending"), " ↓", name),
@@ -113,7 +113,7 @@ impl Results {
     }
 
     /// Plots a result against a parameter. The default is the sorted result, or else the first of each that varies.
-    pub fn plot(&self, batch: &Batch, view: &View<'_>) -> Markup {
+    pub fn plot(&self, batch: &Batch, view: &View<'_>) -> Html {
         let number = |task: &BatchTask, name: &str| number_in(&text_of(task.results.get(name)?));
         let is_numeric = |column: &&ResultColumn| {
             self.completed.iter().any(|it| number(it, &column.name).is_some())

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use leasehold::domain::words::plural;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::syntax::{Colours, Highlighter};
 use super::words::{Changed, changed_words};
@@ -80,7 +80,7 @@ impl Code<'_> {
         self.lines[..at].iter().rposition(is_heading)
     }
 
-    pub(super) fn render(&self) -> Markup {
+    pub(super) fn render(&self) -> Html {
         let (runs, range, deadline) = (self.runs(), self.range(), Instant::now() + PATIENCE);
         let first_line = self.lines.iter().find(|line| line.number == Some(1));
         let fresh =
@@ -107,7 +107,7 @@ impl Code<'_> {
         html! { @for part in parts { (part) } (self.gap_link(shown..range.end)) }
     }
 
-    fn gap_link(&self, gap: Range<usize>) -> Markup {
+    fn gap_link(&self, gap: Range<usize>) -> Html {
         let url = format!("{}&from={}&to={}", self.url, gap.start, gap.end);
         let has_changes = self.lines[gap.clone()].iter().any(Line::is_change);
         let count = |noun: &str| plural(grouped(gap.len().cast_signed() as i64), noun);
@@ -169,7 +169,7 @@ fn shortened<'a>(line: &Line<'a>) -> &'a str {
     code.char_indices().nth(MAX_LINE_CHARS - 1).map_or(code, |(end, _)| &code[..end])
 }
 
-fn line(line: &Line<'_>, Style { colours, changed }: &Style) -> Markup {
+fn line(line: &Line<'_>, Style { colours, changed }: &Style) -> Html {
     let code = shortened(line);
     let is_changed = |at: usize| changed.iter().any(|range| range.contains(&at));
     // The CR of a Windows line ending is only worth showing where it has changed.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use actix_web::HttpRequest;
 use actix_web::web::Query;
 use leasehold::internal::{DiffFile, PatchOptions};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Deserialize;
 
 use super::code::Code;
@@ -38,11 +38,11 @@ pub(super) fn url(diff_url: &str, file: &DiffFile, hides_whitespace: bool) -> St
     format!("{diff_url}{joint}file={}&version={}{whitespace}", id_of(file), version_of(file))
 }
 
-pub(super) fn counts(insertions: u64, deletions: u64) -> Markup {
+pub(super) fn counts(insertions: u64, deletions: u64) -> Html {
     html! { span.counts.num { b.plus { "+" (insertions) } " " b.minus { "−" (deletions) } } }
 }
 
-pub(super) fn about(file: &DiffFile) -> Markup {
+pub(super) fn about(file: &DiffFile) -> Html {
     let lines = file.change.insertions.zip(file.change.deletions).filter(|lines| *lines != (0, 0));
     html! {
         span.about {
@@ -53,7 +53,7 @@ pub(super) fn about(file: &DiffFile) -> Markup {
 }
 
 /// The card of a file. The script replaces its `code`, or the link in place of that, by the coloured lines at `url`.
-pub(super) fn card(file: &DiffFile, url: &str, code: Option<Markup>, is_open: bool) -> Markup {
+pub(super) fn card(file: &DiffFile, url: &str, code: Option<Html>, is_open: bool) -> Html {
     let (change, path) = (&file.change, harmless(&file.change.path));
     html! {
         details.card.file id=(id_of(file)) open[is_open] data-key=(url) data-version=(version_of(file)) data-blob=(format!("{:.7}", file.blobs[1])) data-path=(path) {
@@ -118,7 +118,7 @@ pub(in crate::server::pages) async fn page(
     Ok(Page { main: html! { h1 { (harmless(&title)) } (card) }, title })
 }
 
-fn lines(listing: &Listing, file: &DiffFile, read: &Read, wanted: &Wanted, url: &str) -> Markup {
+fn lines(listing: &Listing, file: &DiffFile, read: &Read, wanted: &Wanted, url: &str) -> Html {
     let sections = patch::sections(&read.patch);
     let hunks = section_of(&sections, file).map_or(&[][..], |section| &section.hunks);
     // The whole file is one hunk, whose header says nothing.
