@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::Result;
-use super::diff::{MAX_READ_BYTES, since};
+use super::diff::{MAX_READ_BYTES, Purpose, since};
 use super::git::Git;
 use super::links::make_relative;
 use super::shared::remove_lock_in;
@@ -49,14 +49,14 @@ impl Tree {
             let _repository = self.lock_repository();
             self.publish(&commit)?;
             let (git, record) = (self.repository_git(), &self.record);
+            let find =
+                |git: &Git| record.find_diff_base(git, &before, &record.head, Purpose::Reading);
             let found = match record.sent_from {
-                None => record.find_diff_base(&git, &before, &record.head),
+                None => find(&git),
                 // Only the tree sees its base branch, and the submitter gets no commit outside the history of the work.
-                Some(_) => record
-                    .find_diff_base(&self.git().unwrap_or(git.clone()), &before, &record.head)
-                    .map(|start| {
-                        start.filter(|it| git.is_ancestor(it, &record.head).unwrap_or(false))
-                    }),
+                Some(_) => find(&self.git().unwrap_or(git.clone())).map(|start| {
+                    start.filter(|it| git.is_ancestor(it, &record.head).unwrap_or(false))
+                }),
             };
             // The work is on its branch by now. Without this, its diff only shows the base's commits too.
             self.record.diff_base = found.unwrap_or_default();

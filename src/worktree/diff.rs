@@ -38,6 +38,15 @@ impl DiffRange {
     }
 }
 
+/// What the start of a diff is for. It matters once later work has rewritten lines of an earlier turn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// A person reads the diff, so it has each line that is left of the earlier turns.
+    Reading,
+    /// Tests may run on its start, which must be working code. So the earlier turns then stay in that start.
+    Judging,
+}
+
 /// A diff whose patch has git's exact bytes.
 #[derive(Debug)]
 pub(crate) struct RawDiff {

@@ -28,6 +28,20 @@ impl Repo<'_> {
         self.sh(&format!("git show {MERGED}:{file} | xargs"))
     }
 
+    /// The added and removed lines that `diff` shows.
+    fn changed_lines(&self, arguments: &[&str]) -> String {
+        let diff = self.run(&[&["diff"], arguments].concat());
+        let is_change = |line: &&str| {
+            line.starts_with(['+', '-']) && !line.starts_with("+++") && !line.starts_with("---")
+        };
+        Vec::from_iter(diff.lines().filter(is_change)).join(" ")
+    }
+
+    fn replied(&self, name: &str, script: &str) {
+        self.run(&["reply", name, script]);
+        self.work();
+    }
+
     fn last_prompt(&self) -> String {
         fs::read_to_string(self.bench.file("prompt")).unwrap()
     }
@@ -365,13 +379,7 @@ fn the_project_file_stacks_what_does_not_say_otherwise() {
 #[test]
 fn the_last_turn_has_only_the_changes_of_the_reply() {
     in_repo(|repo| {
-        let last_turn = || {
-            let diff = repo.run(&["diff", "own", "--last-turn"]);
-            let is_change = |line: &&str| {
-                line.starts_with(['+', '-']) && !line.starts_with("+++") && !line.starts_with("---")
-            };
-            Vec::from_iter(diff.lines().filter(is_change)).join(" ")
-        };
+        let last_turn = || repo.changed_lines(&["own", "--last-turn"]);
         let after_other_work = |other: &str, reply: &str| {
             repo.stacked("other", &[], other);
             repo.work();
@@ -398,6 +406,62 @@ fn the_last_turn_has_only_the_changes_of_the_reply() {
         assert_eq!(after_other_work("echo w >>a", "echo red >red"), "+red");
         assert_eq!(repo.show("own")["work"]["reason"], "check_failed");
     });
+}
+
+#[test]
+fn a_diff_has_its_own_lines_from_among_those_of_later_work() {
+    in_repo(|repo| {
+        let diffs =
+            |name| [repo.changed_lines(&[name]), repo.changed_lines(&[name, "--last-turn"])];
+        repo.in_order(&[
+            "echo price >>a; seq 3 >new; echo old >gone; head -c 9 /dev/zero >binary",
+            "echo tax >>a; sed -i s/2/two/ new; echo new >gone; head -c 8 /dev/zero >binary",
+            "echo total >>a; rm gone",
+        ]);
+        repo.work();
+        repo.replied("rows.1", "echo one >other");
+        assert_eq!(diffs("rows.1"), ["+price +1 +3 +one", "+one"]);
+        repo.replied("rows.2", "sed -i s/tax/vat/ a");
+        assert_eq!(diffs("rows.2"), ["+vat -2 +two", "-tax +vat"]);
+        repo.replied("rows.1", "sed -i s/price/cost/ a");
+        assert_eq!(diffs("rows.1"), ["+cost +1 +3 +one", "-price +cost"]);
+        repo.replied("rows.2", "echo more >more");
+        assert_eq!(diffs("rows.2"), ["+vat +more -2 +two", "+more"]);
+    });
+}
+
+#[test]
+fn work_that_has_had_replies_is_discarded_with_the_work_that_needs_it() {
+    for discards_tax_first in [true, false] {
+        in_repo(|repo| {
+            repo.commit("echo '! grep -q tax a || grep -q price a' >check");
+            repo.stacked("price", &["--check", "sh check"], "echo price 1 >>a");
+            repo.stacked(
+                "tax",
+                &["--check", "sh check", "--after-task", "price"],
+                "echo tax 1 >>a",
+            );
+            repo.work();
+            repo.replied("tax", "sed -i 's/tax 1/tax 2/' a");
+            repo.replied("price", "sed -i 's/price 1/price 2/' a");
+
+            if discards_tax_first {
+                repo.run(&["discard", "tax"]);
+                repo.work();
+                assert_eq!(repo.merged_file("a"), "a price 2");
+            } else {
+                repo.run(&["discard", "price"]);
+                repo.work();
+                let advice = repo.problem("price");
+                let commands = advice.split('`').skip(1).step_by(2);
+                for command in commands.filter(|it| !it.starts_with("leasehold merge")) {
+                    repo.run(&Vec::from_iter(command.split(' ').skip(1)));
+                    repo.work();
+                }
+                assert_eq!(["price", "tax"].map(|name| repo.state(name)), ["discarded"; 2]);
+            }
+        });
+    }
 }
 
 #[test]

@@ -9,7 +9,9 @@ use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::Worktree;
 use crate::worktree::Result;
-use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point, recorded_start, since};
+use crate::worktree::diff::{
+    DiffRange, Purpose, RawDiff, compare, fork_point, recorded_start, since,
+};
 use crate::worktree::git::Git;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Record, Stage, Tree};
@@ -21,25 +23,30 @@ pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawD
         |record: &Record| record.task_id == worktree.task_id && record.stage == Stage::Ready;
     let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
     let Snapshot { git, files, .. } = &Snapshot::take(path, &record)?;
-    compare(git, &record.diff_start(git)?, files, limit).map(Some)
+    compare(git, &record.diff_start(git, Purpose::Reading)?, files, limit).map(Some)
 }
 
 impl Tree {
     /// The commit with the code that the task's files would have without this work, and without its earlier turns.
     pub(crate) fn base_of_work(&self) -> Result<String> {
         let record = &self.record;
-        let start = record.diff_start(&self.git()?)?;
+        let start = record.diff_start(&self.git()?, Purpose::Judging)?;
         if record.merging.is_none() {
             return Ok(start);
         }
         let tree_id = WorkId::new(&record.tree_id);
-        Repository::of(self)?.without_earlier_turns(start, &tree_id, &record.base_branch)
+        Repository::of(self)?.without_earlier_turns(
+            start,
+            &tree_id,
+            &record.base_branch,
+            Purpose::Judging,
+        )
     }
 }
 
 impl Record {
     /// The commit with which the files in the tree of `git` are compared.
-    pub(in crate::worktree) fn diff_start(&self, git: &Git) -> Result<String> {
+    pub(in crate::worktree) fn diff_start(&self, git: &Git, purpose: Purpose) -> Result<String> {
         if let Some(merging) = &self.merging {
             return Ok(merging.onto.clone());
         }
@@ -47,7 +54,7 @@ impl Record {
         if git.resolve("HEAD")?.is_none() {
             return Ok(self.base.clone());
         }
-        match self.find_diff_base(git, &self.head, "HEAD")? {
+        match self.find_diff_base(git, &self.head, "HEAD", purpose)? {
             Some(start) => Ok(start),
             None => fork_point(git, &self.base, "HEAD"),
         }
@@ -59,6 +66,7 @@ impl Record {
         git: &Git,
         before: &str,
         head: &str,
+        purpose: Purpose,
     ) -> Result<Option<String>> {
         let begun = if head == "HEAD" { git.resolve("MERGE_HEAD")? } else { None };
         let heads = Vec::from_iter([head].into_iter().chain(begun.as_deref()));
@@ -77,7 +85,7 @@ impl Record {
             branch: self.branch.clone(),
             ..Work::default()
         };
-        repository.diff_base(&known, &heads, [&self.base_branch, &self.base_name])
+        repository.diff_base(&known, &heads, [&self.base_branch, &self.base_name], purpose)
     }
 }
 
@@ -96,19 +104,20 @@ impl Repository {
             return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head.to_string()));
         }
         let known = Work { base, ..work.clone() };
-        let start = self.diff_base(&known, &[&head], [&target.base_branch, base_name])?;
+        let start =
+            self.diff_base(&known, &[&head], [&target.base_branch, base_name], Purpose::Reading)?;
         Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head.to_string()))
     }
 
     /// The changes between two versions of the same work. `whole` is the diff of the `latest`. Returns `None` if they are that
     /// whole diff.
     ///
-    /// The work may have taken in other code meanwhile. To leave that out, the `earlier` diff is applied to the start of the latest:
+    /// The work may have taken in other code meanwhile. To leave that out, the `earlier` version takes in the same code:
     ///
     /// ```text
-    /// merged    A───W'───X      the earlier diff is from A to W, and the latest from X without W' to R
+    /// merged    A───W'───X      the earlier version is W, and the latest diff is from X without W' to R
     ///            \        \
-    /// branch      W────────M───R
+    /// branch      W────────M───R    the last turn is from M to R
     /// ```
     pub(crate) fn changes_after(
         &self,
@@ -126,34 +135,53 @@ impl Repository {
         } else {
             recorded_start(&self.git, latest)?
         };
-        let start =
-            if self.can_merge { self.moved_onto(earlier, &from)? } else { earlier.head.clone() };
+        let start = match self.can_merge {
+            true if whole.to == latest.head => {
+                self.moved_onto(earlier, &from, &self.taken_in(&from, &latest.head)?)?
+            }
+            true => self.moved_onto(earlier, &from, &from)?,
+            false => earlier.head.clone(),
+        };
         let is_whole = self.files_of(&from)? == self.files_of(&start)?;
         Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, &whole.to)))
     }
 
-    /// The files of `onto` with the changes of this version. Where those conflict, they have the markers that a repair resolves.
-    fn moved_onto(&self, version: &Worktree, onto: &str) -> Result<String> {
+    /// The code that `head` has taken in. Unlike `from`, the start of its diff, this may have earlier turns of the work.
+    fn taken_in(&self, from: &str, head: &str) -> Result<String> {
+        let shared = self.ask(&["merge-base", "--all", "--end-of-options", from, head])?;
+        Ok(if shared.lines().count() == 1 { &shared } else { from }.into())
+    }
+
+    /// The files of this version with the code `taken_in`. Where those conflict, they have the markers that a repair resolves.
+    fn moved_onto(&self, version: &Worktree, from: &str, taken_in: &str) -> Result<String> {
         let start = recorded_start(&self.git, version)?;
-        let applied = self.merge(Some(&start), [&version.head, onto])?;
-        if applied.is_clean {
-            return Ok(applied.files);
+        let applied = (from == taken_in).then(|| self.merge(Some(&start), [&version.head, from]));
+        let applied = applied.transpose()?;
+        if let Some(applied) = applied.as_ref().filter(|it| it.is_clean) {
+            return Ok(applied.files.clone());
         }
-        // It is no conflict if `onto` has this version already, and later work has rewritten its lines.
+        // The code may have this version already, and later work may have rewritten its lines.
         let work = Work {
             tree_id: WorkId::new(&version.tree_id),
             base: CommitId::new(&version.base),
             head: CommitId::new(&version.head),
             ..Work::default()
         };
-        let start = self.start_of_change(onto, &work)?;
-        let merged = self.merge(start.as_deref(), [&version.head, onto])?;
-        Ok(if merged.is_clean { merged.files } else { applied.files })
+        let start = self.start_of_change(taken_in, &work)?;
+        let merged =
+            self.resolve_removals(self.merge(start.as_deref(), [&version.head, taken_in])?)?;
+        Ok(applied.filter(|_| !merged.is_clean).unwrap_or(merged).files)
     }
 
     /// The base of work, with what `heads` have taken in from the base branch, a base task or the merged branch. `None` if
     /// they have taken in nothing. `known` is an earlier version of the work.
-    fn diff_base(&self, known: &Work, heads: &[&str], bases: [&str; 2]) -> Result<Option<String>> {
+    fn diff_base(
+        &self,
+        known: &Work,
+        heads: &[&str],
+        bases: [&str; 2],
+        purpose: Purpose,
+    ) -> Result<Option<String>> {
         let (git, merged) = (&self.git, merged_branch(bases[0]));
         let first = fork_point(git, &known.base, heads[0])?;
         let mut start = first.clone();
@@ -181,7 +209,7 @@ impl Repository {
                 start = self.commit(&self.merge(None, sides)?.files, &sides, "Base of a diff")?;
             }
         }
-        let start = self.without_earlier_turns(start, &known.tree_id, bases[0])?;
+        let start = self.without_earlier_turns(start, &known.tree_id, bases[0], purpose)?;
         Ok(Some(start).filter(|start| *start != first))
     }
 
@@ -191,6 +219,7 @@ impl Repository {
         start: String,
         tree_id: &WorkId,
         base_branch: &str,
+        purpose: Purpose,
     ) -> Result<String> {
         let Some(base) = self.branches.get(base_branch).filter(|_| self.can_merge) else {
             return Ok(start);
@@ -202,8 +231,10 @@ impl Repository {
         }
         let mut files = start.clone();
         for Entry { change: [before, after], .. } in own.iter().rev() {
-            let merged = self.apply_closely(&files, after, before)?;
-            // Later work has rewritten those lines.
+            let merged = match purpose {
+                Purpose::Reading => self.apply_by_lines(&files, after, before)?,
+                Purpose::Judging => self.apply_closely(&files, after, before)?,
+            };
             if !merged.is_clean {
                 return Ok(start);
             }

@@ -5,7 +5,6 @@
 //!
 //! An error of git is never an answer here. It goes up to the caller, which shows "unknown" or tries again later.
 
-mod adjacent;
 mod advance;
 mod candidate;
 mod catch_up;
@@ -16,12 +15,14 @@ mod discard;
 mod edits;
 mod erase;
 mod evidence;
+mod hunks;
 mod ledger;
 mod locating;
 mod part;
 mod repair;
 mod replay;
 mod repository;
+mod resolving;
 mod restart;
 mod revert;
 mod summary;

@@ -40,19 +40,21 @@ impl Repository {
             }
             return Ok(None);
         }
-        let merged = self.without(target, &tip, &[&work.tree_id])?;
-        if !merged.is_clean {
-            let words = self.conflict_in_words(target, work, &merged.conflicts())?;
-            let advice = self.way_through(target, work, Some(merged.conflicts()))?;
-            return Ok(Some(Verdict::Refused(format!("its revert {words}; {advice}"))));
-        }
-        candidate.advice = self.way_through(target, work, None)?;
         let may_erase = self.offers_only(target, stacked)?;
         let erased = if may_erase { self.erase(target, &tip, work)? } else { None };
         candidate.commit = match &erased {
             Some(erased) => erased.tip.clone(),
-            None => self.revert(target, &tip, work, merged.files)?,
+            None => {
+                let merged = self.without(target, &tip, &[&work.tree_id])?;
+                if !merged.is_clean {
+                    let words = self.conflict_in_words(target, work, &merged.conflicts())?;
+                    let advice = self.way_through(target, work, Some(merged.conflicts()))?;
+                    return Ok(Some(Verdict::Refused(format!("its revert {words}; {advice}"))));
+                }
+                self.revert(target, &tip, work, merged.files)?
+            }
         };
+        candidate.advice = self.way_through(target, work, None)?;
         candidate.erased = erased.map(|erased| erased.first);
         candidate.start = tip;
         target.entries.retain(|entry| entry.work.tree_id != work.tree_id);
@@ -163,15 +165,20 @@ impl Repository {
             let changed = self.changed(before, after, &[])?;
             if files.as_ref().is_none_or(|files| !files.is_disjoint(&changed)) {
                 files.iter_mut().for_each(|files| files.extend(changed.clone()));
-                later.retain(|earlier| earlier.tree_id != work.tree_id);
-                later.push(work);
+                match later.iter_mut().find(|earlier| earlier.tree_id == work.tree_id) {
+                    Some(earlier) => *earlier = work,
+                    None => later.push(work),
+                }
             }
         }
+        let own = short_id(&work.task_id);
         let ids = Vec::from_iter(later.iter().map(|it| short_id(&it.task_id))).join(" ");
         Ok(match listed(later.iter().map(|it| &it.name)) {
             Some(names) => format!(
-                "first discard the later work that needs it, which is among {names}; or take out all of these with `leasehold discard {:.8} {ids}` and `leasehold wait {ids}`, and then bring back what you want with `leasehold merge {ids}`",
-                work.task_id
+                "first discard the later work that needs it, which is among {names}, and then repeat this discard; \
+                 or take out all of these with `leasehold discard {ids}` and `leasehold wait {ids}`, \
+                 then this one with `leasehold discard {own}` and `leasehold wait {own}`, \
+                 and bring back what you want with `leasehold merge {ids}`, which may pay for repairs"
             ),
             None => "undo the work on the merged branch yourself".into(),
         })

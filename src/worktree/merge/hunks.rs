@@ -1,0 +1,88 @@
+//! Merges the lines of a file in cases that git counts as a conflict.
+
+use std::ops::Range;
+
+use super::repository::Repository;
+use crate::worktree::Result;
+
+/// Some lines of the common version, and what replaces them.
+struct Hunk {
+    old: Range<usize>,
+    new: Vec<u8>,
+}
+
+/// A text file, and the changes that two sides have made to it.
+pub(super) struct Sides {
+    common: Vec<u8>,
+    /// Those of both sides, in the order of their lines.
+    hunks: Vec<Hunk>,
+}
+
+impl Repository {
+    /// Compares the blobs `sides` with the blob `common`. A side without a blob has deleted the file. `None` if the file is binary.
+    pub(super) fn sides(&self, common: &str, sides: [Option<&str>; 2]) -> Result<Option<Sides>> {
+        let read = |blob| self.git.run(["cat-file", "blob", blob]);
+        let mut all = Sides { common: read(common)?, hunks: Vec::new() };
+        for side in sides {
+            let Some(blob) = side else {
+                all.hunks.push(Hunk { old: 0..lines_of(&all.common).len(), new: Vec::new() });
+                continue;
+            };
+            let format = ["-U0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff"];
+            let diff = [&["diff"], &format[..], &["--no-textconv", common, blob]].concat();
+            let Some(hunks) = hunks_of(&self.git.text(diff)?, &read(blob)?) else {
+                return Ok(None);
+            };
+            all.hunks.extend(hunks);
+        }
+        all.hunks.sort_by_key(|Hunk { old, .. }| (old.start, old.end));
+        Ok(Some(all))
+    }
+}
+
+impl Sides {
+    /// Whether the hunks overlap, or both sides add lines in one place.
+    pub(super) fn collide(&self) -> bool {
+        self.hunks.array_windows().any(|[first, second]| {
+            let both_add = !first.new.is_empty() && !second.new.is_empty();
+            first.old.end > second.old.start || first.old.end == second.old.start && both_add
+        })
+    }
+
+    /// The text without the lines that either side has removed, and with all that they have added.
+    pub(super) fn combined(&self) -> Vec<u8> {
+        let common = lines_of(&self.common);
+        let (mut text, mut done) = (Vec::new(), 0);
+        for Hunk { old, new } in &self.hunks {
+            // Overlapping hunks have no lines between them.
+            text.extend(common.get(done..old.start).unwrap_or_default().concat());
+            text.extend(new);
+            done = done.max(old.end);
+        }
+        text.extend(common.get(done..).unwrap_or_default().concat());
+        text
+    }
+}
+
+/// Reads the hunks of a diff that leads to `text`. A binary file has none.
+fn hunks_of(diff: &str, text: &[u8]) -> Option<Vec<Hunk>> {
+    let lines = lines_of(text);
+    let hunk = |header: &str| {
+        let (old, new) = header.split_once(" @@")?.0.split_once(" +")?;
+        Some(Hunk { old: range(old)?, new: lines.get(range(new)?)?.concat() })
+    };
+    let headers = diff.lines().filter_map(|line| line.strip_prefix("@@ -"));
+    headers.map(hunk).collect::<Option<Vec<_>>>().filter(|hunks| !hunks.is_empty())
+}
+
+fn lines_of(text: &[u8]) -> Vec<&[u8]> {
+    text.split_inclusive(|byte| *byte == b'\n').collect()
+}
+
+/// Reads `START,COUNT` in the header of a hunk. An empty range names the line before it.
+fn range(text: &str) -> Option<Range<usize>> {
+    let (start, count) = text.split_once(',').unwrap_or((text, "1"));
+    let (start, count): (usize, usize) = (start.parse().ok()?, count.parse().ok()?);
+    let start = start.checked_sub(usize::from(count > 0))?;
+    Some(start..start + count)
+}
