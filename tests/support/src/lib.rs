@@ -26,5 +26,5 @@ use leasehold::ids::IdSource;
 
 /// How often a stress test repeats its work: a quarter of `full`, unless `TEST_FULL` is set.
 pub fn repeats(full: usize) -> usize {
-    if std::env::var_os("TEST_FULL").is_some() { full } else { full / 4 }
+    if std::env::var_os("TEST_FULL").is_some() { full } else { full.div_ceil(4) }
 }
