@@ -48,18 +48,9 @@ impl Tree {
             let before = self.record.head.clone();
             let _repository = self.lock_repository();
             self.publish(&commit)?;
-            let (git, record) = (self.repository_git(), &self.record);
-            let find =
-                |git: &Git| record.find_diff_base(git, &before, &record.head, Purpose::Reading);
-            let found = match record.sent_from {
-                None => find(&git),
-                // Only the tree sees its base branch, and the submitter gets no commit outside the history of the work.
-                Some(_) => find(&self.git().unwrap_or(git.clone())).map(|start| {
-                    start.filter(|it| git.is_ancestor(it, &record.head).unwrap_or(false))
-                }),
-            };
-            // The work is on its branch by now. Without this, its diff only shows the base's commits too.
-            self.record.diff_base = found.unwrap_or_default();
+            // The work is on its branch by now, so an error must not fail the task. The diff then starts at the work's
+            // base, so it may show code of others, or lack earlier turns.
+            self.record.diff_base = self.diff_base_since(&before).unwrap_or_default();
         }
         if let Some(stash) = self.record.stash.take() {
             let warnings = self
@@ -80,6 +71,21 @@ impl Tree {
         self.record.warnings.dedup();
         self.save()?;
         Ok(diff)
+    }
+
+    /// The commit at which the stored diff starts, after an attempt that began at `before`. `None` means the base of the work.
+    fn diff_base_since(&self, before: &str) -> Result<Option<String>> {
+        let record = &self.record;
+        let repository = self.repository_git();
+        if record.sent_from.is_none() {
+            return record.find_diff_base(&repository, before, &record.head, Purpose::Reading);
+        }
+        // Only the tree sees its base branch, and the submitter gets no commit outside the history of the work.
+        let git = self.git().unwrap_or(repository.clone());
+        match record.find_diff_base(&git, before, &record.head, Purpose::Reading)? {
+            Some(start) if repository.is_ancestor(&start, &record.head)? => Ok(Some(start)),
+            _ => Ok(None),
+        }
     }
 
     /// Whether a commit has the files that the attempt has started with.

@@ -38,12 +38,12 @@ impl DiffRange {
     }
 }
 
-/// What the start of a diff is for. It matters once later work has rewritten lines of an earlier turn.
+/// Why a diff is needed. This matters only if later work has rewritten lines that an earlier turn wrote.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Purpose {
-    /// A person reads the diff, so it has each line that is left of the earlier turns.
+    /// A person reads it, so it shows those lines of the earlier turns that are still there.
     Reading,
-    /// Tests may run on its start, which must be working code. So the earlier turns then stay in that start.
+    /// Tests run on the commit that it starts from, so that commit must be working code. The diff then omits the earlier turns.
     Judging,
 }
 

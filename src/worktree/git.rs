@@ -24,6 +24,7 @@ use crate::process::children::signal_group;
 use crate::process::program;
 use crate::process::search_path::absolute_only;
 use crate::process::signals::with_shutdown_blocked;
+use crate::process::temp_file::OwnedFile;
 
 /// The longest call. It ends one that hangs on a dead mount or in a filter.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(1800);
@@ -238,6 +239,13 @@ impl Git {
     pub fn resolve(&self, revision: &str) -> Result<Option<String>> {
         let id = self.optional(["rev-parse", "--quiet", "--verify", revision])?;
         Ok(id.map(|id| line(&id)))
+    }
+
+    /// Writes a blob with exactly these bytes, and returns its id.
+    pub(super) fn store(&self, content: &[u8]) -> Result<String> {
+        let file = OwnedFile::create(content)?;
+        let hash = ["hash-object", "-w", "--no-filters", "--"].map(OsStr::new);
+        self.text(hash.into_iter().chain([file.path().as_os_str()]))
     }
 
     /// Whether `commit` is `descendant` or part of its history.

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
+use std::ops::Range;
 
 use super::diff::DiffRange;
 use super::{DiffFile, Result};
 
 /// The user's configuration must not change what git prints.
-const PLAIN_PATCH: [&str; 5] =
+pub(super) const PLAIN_PATCH: [&str; 5] =
     ["--unified=0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff", "--no-textconv"];
 
 impl DiffRange {
@@ -78,7 +79,7 @@ impl DiffRange {
 }
 
 /// The lines on one side of a hunk. Without any, `start` is the line before the place.
-struct Span {
+pub(super) struct Span {
     start: usize,
     count: usize,
 }
@@ -93,16 +94,26 @@ impl Span {
     fn last(&self) -> usize {
         self.start + self.count.saturating_sub(1)
     }
+
+    /// The same lines, counted from 0.
+    pub(super) fn indices(&self) -> Range<usize> {
+        let first = if self.count == 0 { self.start } else { self.start.saturating_sub(1) };
+        first..first + self.count
+    }
+}
+
+/// The old and the new lines of each hunk of a patch.
+pub(super) fn spans(patch: &str) -> impl Iterator<Item = (Span, Span)> {
+    patch.lines().filter_map(|header| {
+        let (old, rest) = header.strip_prefix("@@ -")?.split_once(" +")?;
+        Some((Span::parse(old)?, Span::parse(rest.split(' ').next()?)?))
+    })
 }
 
 /// `patch` has no context. A line that was removed without a replacement maps to the one before it.
 fn follow(patch: &str, line: usize) -> usize {
-    let hunks = patch.lines().filter_map(|header| {
-        let (old, rest) = header.strip_prefix("@@ -")?.split_once(" +")?;
-        Some((Span::parse(old)?, Span::parse(rest.split(' ').next()?)?))
-    });
     let mut now = line;
-    for (old, new) in hunks {
+    for (old, new) in spans(patch) {
         if old.last() < line {
             now = new.last().saturating_add(line - old.last());
         } else if old.count > 0 && old.start <= line {

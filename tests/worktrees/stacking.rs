@@ -383,8 +383,7 @@ fn the_last_turn_has_only_the_changes_of_the_reply() {
         let after_other_work = |other: &str, reply: &str| {
             repo.stacked("other", &[], other);
             repo.work();
-            repo.run(&["reply", "own", reply]);
-            repo.work();
+            repo.replied("own", reply);
             last_turn()
         };
         let options = ["--check", "test ! -e red", "--max-failures", "1"];
@@ -392,8 +391,7 @@ fn the_last_turn_has_only_the_changes_of_the_reply() {
         repo.work();
         assert_eq!(after_other_work("echo x >>a", "echo 2 >line"), "-1 +2");
         assert_eq!(after_other_work("echo y >>a", "echo 3 >line"), "-2 +3");
-        repo.run(&["reply", "own", "echo 4 >line"]);
-        repo.work();
+        repo.replied("own", "echo 4 >line");
         assert_eq!(last_turn(), "-3 +4");
         // Other work has rewritten its line.
         assert_eq!(after_other_work("echo 5 >line", "echo 6 >line"), "-5 +6");
@@ -430,38 +428,40 @@ fn a_diff_has_its_own_lines_from_among_those_of_later_work() {
     });
 }
 
-#[test]
-fn work_that_has_had_replies_is_discarded_with_the_work_that_needs_it() {
-    for discards_tax_first in [true, false] {
-        in_repo(|repo| {
-            repo.commit("echo '! grep -q tax a || grep -q price a' >check");
-            repo.stacked("price", &["--check", "sh check"], "echo price 1 >>a");
-            repo.stacked(
-                "tax",
-                &["--check", "sh check", "--after-task", "price"],
-                "echo tax 1 >>a",
-            );
-            repo.work();
-            repo.replied("tax", "sed -i 's/tax 1/tax 2/' a");
-            repo.replied("price", "sed -i 's/price 1/price 2/' a");
+/// `tax` needs `price`, and each has had a reply that changed its line. Their lines are next to each other.
+fn price_and_tax(repo: &Repo) {
+    repo.commit("echo '! grep -q tax a || grep -q price a' >check");
+    repo.stacked("price", &["--check", "sh check"], "echo price 1 >>a");
+    repo.stacked("tax", &["--check", "sh check", "--after-task", "price"], "echo tax 1 >>a");
+    repo.work();
+    repo.replied("tax", "sed -i 's/tax 1/tax 2/' a");
+    repo.replied("price", "sed -i 's/price 1/price 2/' a");
+}
 
-            if discards_tax_first {
-                repo.run(&["discard", "tax"]);
-                repo.work();
-                assert_eq!(repo.merged_file("a"), "a price 2");
-            } else {
-                repo.run(&["discard", "price"]);
-                repo.work();
-                let advice = repo.problem("price");
-                let commands = advice.split('`').skip(1).step_by(2);
-                for command in commands.filter(|it| !it.starts_with("leasehold merge")) {
-                    repo.run(&Vec::from_iter(command.split(' ').skip(1)));
-                    repo.work();
-                }
-                assert_eq!(["price", "tax"].map(|name| repo.state(name)), ["discarded"; 2]);
-            }
-        });
-    }
+#[test]
+fn a_reply_on_the_next_line_does_not_block_a_discard() {
+    in_repo(|repo| {
+        price_and_tax(repo);
+        repo.run(&["discard", "tax"]);
+        repo.work();
+        assert_eq!(repo.merged_file("a"), "a price 2");
+    });
+}
+
+#[test]
+fn the_advice_for_a_blocked_discard_works_after_replies() {
+    in_repo(|repo| {
+        price_and_tax(repo);
+        repo.run(&["discard", "price"]);
+        repo.work();
+        let advice = repo.problem("price");
+        let commands = advice.split('`').skip(1).step_by(2);
+        for command in commands.filter(|it| !it.starts_with("leasehold merge")) {
+            repo.run(&Vec::from_iter(command.split(' ').skip(1)));
+            repo.work();
+        }
+        assert_eq!(["price", "tax"].map(|name| repo.state(name)), ["discarded"; 2]);
+    });
 }
 
 #[test]

@@ -135,12 +135,14 @@ impl Repository {
         } else {
             recorded_start(&self.git, latest)?
         };
-        let start = match self.can_merge {
-            true if whole.to == latest.head => {
-                self.moved_onto(earlier, &from, &self.taken_in(&from, &latest.head)?)?
-            }
-            true => self.moved_onto(earlier, &from, &from)?,
-            false => earlier.head.clone(),
+        let start = if !self.can_merge {
+            earlier.head.clone()
+        } else if whole.to == latest.head {
+            let taken_in = self.taken_in(&from, &latest.head)?;
+            self.moved_onto(earlier, &from, &taken_in)?
+        } else {
+            // The user has taken a part of the work, so its diff starts at the base branch.
+            self.moved_onto(earlier, &from, &from)?
         };
         let is_whole = self.files_of(&from)? == self.files_of(&start)?;
         Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, &whole.to)))
@@ -154,11 +156,14 @@ impl Repository {
 
     /// The files of this version with the code `taken_in`. Where those conflict, they have the markers that a repair resolves.
     fn moved_onto(&self, version: &Worktree, from: &str, taken_in: &str) -> Result<String> {
-        let start = recorded_start(&self.git, version)?;
-        let applied = (from == taken_in).then(|| self.merge(Some(&start), [&version.head, from]));
-        let applied = applied.transpose()?;
-        if let Some(applied) = applied.as_ref().filter(|it| it.is_clean) {
-            return Ok(applied.files.clone());
+        let mut conflicted = None;
+        if from == taken_in {
+            let start = recorded_start(&self.git, version)?;
+            let applied = self.merge(Some(&start), [&version.head, from])?;
+            if applied.is_clean {
+                return Ok(applied.files);
+            }
+            conflicted = Some(applied.files);
         }
         // The code may have this version already, and later work may have rewritten its lines.
         let work = Work {
@@ -170,7 +175,10 @@ impl Repository {
         let start = self.start_of_change(taken_in, &work)?;
         let merged =
             self.resolve_removals(self.merge(start.as_deref(), [&version.head, taken_in])?)?;
-        Ok(applied.filter(|_| !merged.is_clean).unwrap_or(merged).files)
+        if merged.is_clean {
+            return Ok(merged.files);
+        }
+        Ok(conflicted.unwrap_or(merged.files))
     }
 
     /// The base of work, with what `heads` have taken in from the base branch, a base task or the merged branch. `None` if

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::repository::Repository;
 use crate::worktree::Result;
+use crate::worktree::lines::{PLAIN_PATCH, spans};
 
 /// Some lines of the common version, and what replaces them.
 struct Hunk {
@@ -14,7 +15,7 @@ struct Hunk {
 /// A text file, and the changes that two sides have made to it.
 pub(super) struct Sides {
     common: Vec<u8>,
-    /// Those of both sides, in the order of their lines.
+    /// The changes of both sides, from the top of the file to the bottom.
     hunks: Vec<Hunk>,
 }
 
@@ -28,8 +29,7 @@ impl Repository {
                 all.hunks.push(Hunk { old: 0..lines_of(&all.common).len(), new: Vec::new() });
                 continue;
             };
-            let format = ["-U0", "--inter-hunk-context=0", "--no-color", "--no-ext-diff"];
-            let diff = [&["diff"], &format[..], &["--no-textconv", common, blob]].concat();
+            let diff = [&["diff"][..], &PLAIN_PATCH, &[common, blob]].concat();
             let Some(hunks) = hunks_of(&self.git.text(diff)?, &read(blob)?) else {
                 return Ok(None);
             };
@@ -49,10 +49,11 @@ impl Sides {
         })
     }
 
-    /// The text without the lines that either side has removed, and with all that they have added.
+    /// Applies the changes of both sides. If both have replaced the same lines, the result has both replacements.
     pub(super) fn combined(&self) -> Vec<u8> {
         let common = lines_of(&self.common);
-        let (mut text, mut done) = (Vec::new(), 0);
+        let mut text = Vec::new();
+        let mut done = 0;
         for Hunk { old, new } in &self.hunks {
             // Overlapping hunks have no lines between them.
             text.extend(common.get(done..old.start).unwrap_or_default().concat());
@@ -64,25 +65,16 @@ impl Sides {
     }
 }
 
-/// Reads the hunks of a diff that leads to `text`. A binary file has none.
+/// Reads the hunks of a diff, and takes their new lines from `text`. Returns `None` for a binary file, whose diff has no hunks.
 fn hunks_of(diff: &str, text: &[u8]) -> Option<Vec<Hunk>> {
     let lines = lines_of(text);
-    let hunk = |header: &str| {
-        let (old, new) = header.split_once(" @@")?.0.split_once(" +")?;
-        Some(Hunk { old: range(old)?, new: lines.get(range(new)?)?.concat() })
-    };
-    let headers = diff.lines().filter_map(|line| line.strip_prefix("@@ -"));
-    headers.map(hunk).collect::<Option<Vec<_>>>().filter(|hunks| !hunks.is_empty())
+    let mut hunks = Vec::new();
+    for (old, new) in spans(diff) {
+        hunks.push(Hunk { old: old.indices(), new: lines.get(new.indices())?.concat() });
+    }
+    (!hunks.is_empty()).then_some(hunks)
 }
 
 fn lines_of(text: &[u8]) -> Vec<&[u8]> {
     text.split_inclusive(|byte| *byte == b'\n').collect()
-}
-
-/// Reads `START,COUNT` in the header of a hunk. An empty range names the line before it.
-fn range(text: &str) -> Option<Range<usize>> {
-    let (start, count) = text.split_once(',').unwrap_or((text, "1"));
-    let (start, count): (usize, usize) = (start.parse().ok()?, count.parse().ok()?);
-    let start = start.checked_sub(usize::from(count > 0))?;
-    Some(start..start + count)
 }

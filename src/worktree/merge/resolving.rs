@@ -50,8 +50,8 @@ impl Repository {
         })
     }
 
-    /// Applies a change line by line, and keeps all that `onto` has changed itself. The result is only fit to be compared with,
-    /// since it may have half of a function.
+    /// Applies a change line by line, and keeps the lines that `onto` has changed itself. Use the result only in a diff: it may
+    /// hold half of a function, so it must not be run or merged.
     pub(super) fn apply_by_lines(&self, onto: &str, from: &str, to: &str) -> Result<Merged> {
         self.resolve(self.apply(onto, from, to)?, |versions| {
             let [_, Some(ours), theirs] = versions else { return Ok(Resolution::Delete) };
@@ -84,31 +84,25 @@ impl Repository {
         let mut entries = Vec::new();
         for stages in merged.stages.chunk_by(|a, b| path_of(a) == path_of(b)) {
             let entry = match decide(versions_of(stages))? {
-                Resolution::Text { mode, text } => format!("{mode} {}\t", self.blob(&text)?),
+                Resolution::Text { mode, text } => format!("{mode} {}\t", self.git.store(&text)?),
                 Resolution::Take(Version { mode, blob }) => format!("{mode} {blob}\t"),
                 Resolution::Delete => format!("0 {}\t", "0".repeat(merged.files.len())),
                 Resolution::Unresolved => return Ok(merged),
             };
             entries.extend([entry.as_bytes(), path_of(&stages[0]).as_bytes(), b"\0"].concat());
         }
-        let (index, input) = (OwnedFile::create(b"")?, OwnedFile::create(&entries)?);
+        let index = OwnedFile::create(b"")?;
         let git = self.git.clone().variable("GIT_INDEX_FILE", index.path());
         git.run(["read-tree", &merged.files])?;
-        git.clone().reading(File::open(input.path())?).run([
-            "update-index",
-            "-z",
-            "--index-info",
-        ])?;
+        let input = OwnedFile::create(&entries)?;
+        let with_input = git.clone().reading(File::open(input.path())?);
+        with_input.run(["update-index", "-z", "--index-info"])?;
         Ok(Merged { files: git.text(["write-tree"])?, is_clean: true, stages: Vec::new() })
-    }
-
-    fn blob(&self, text: &[u8]) -> Result<String> {
-        let file = OwnedFile::create(text)?;
-        self.git.text(["hash-object", "-w", "--no-filters", &file.path().to_string_lossy()])
     }
 }
 
-/// Reads the stages of one file, each of which is `MODE BLOB NUMBER\tPATH`.
+/// Finds the three versions of a conflicting file. git prints a line like `100644 BLOB 2\tPATH` for each version that exists,
+/// where 1 is the common version, 2 is ours and 3 is theirs.
 fn versions_of(stages: &[OsString]) -> Versions<'_> {
     ["1", "2", "3"].map(|wanted| {
         stages.iter().find_map(|stage| {

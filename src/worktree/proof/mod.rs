@@ -191,7 +191,7 @@ impl Experiments {
                 let planted = texts.each_ref().map(|it| plant(&path.to_string_lossy(), it, number));
                 let [Some(in_work), Some(in_base)] = planted else { continue };
                 for (files, text) in versions.iter_mut().zip([in_work, in_base]) {
-                    let id = self.store(&text)?;
+                    let id = self.git.store(text.as_bytes())?;
                     files.entry((*path).clone()).and_modify(|entry| entry.id = id);
                 }
             }
@@ -218,12 +218,6 @@ impl Experiments {
         let Some(entry) = entry.filter(|it| it.mode.starts_with("100")) else { return Ok(None) };
         let bytes = self.git.beginning(["cat-file", "blob", &entry.id], MAX_SOURCE_BYTES)?;
         Ok(String::from_utf8(bytes).ok().filter(|text| text.len() <= MAX_SOURCE_BYTES))
-    }
-
-    fn store(&self, text: &str) -> Result<String> {
-        let file = OwnedFile::create(text.as_bytes())?;
-        let hash = ["hash-object", "-w", "--no-filters", "--"].map(OsStr::new);
-        self.git.text(hash.into_iter().chain([file.path().as_os_str()]))
     }
 
     fn write(&self, files: &Files) -> Result<String> {
