@@ -85,8 +85,8 @@ pub mod os {
     };
     pub use crate::process::os::users::user_name;
     pub use crate::process::os::{
-        IS_CLIENT, Peer, address_without_file, close_when_stuck, named_pipe, peer_of,
-        pseudo_terminal, sync_file,
+        IS_CLIENT, Peer, address_without_file, close_when_stuck, is_foreground, named_pipe,
+        peer_of, pseudo_terminal, sync_file,
     };
 }
 

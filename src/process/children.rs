@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 use rustix::event::{PollFd, PollFlags, poll};
 use rustix::io::Errno;
 use rustix::process::{
-    Pid, Signal, WaitId, WaitIdOptions, WaitIdStatus, getpgid, kill_process, kill_process_group,
-    waitid,
+    Pid, Signal, WaitId, WaitIdOptions, WaitIdStatus, kill_process, kill_process_group, waitid,
 };
 use rustix::time::Timespec;
 
+use super::os::group_of;
 use super::os::procfs::{Stat, arguments_of, processes, stat_of};
 
 /// Whether a process of this group is alive. Zombies do not count, because their parent may reap
@@ -45,7 +45,7 @@ pub(crate) fn is_git_daemon(pid: i32) -> bool {
 /// group. Otherwise it would get the signal twice.
 pub(crate) fn signal_group(leader: Pid, signal: Signal) -> Result<(), Errno> {
     let sent = kill_process_group(leader, signal);
-    if getpgid(Some(leader)) == Ok(leader) { sent } else { kill_process(leader, signal) }
+    if group_of(Some(leader)) == Some(leader) { sent } else { kill_process(leader, signal) }
 }
 
 /// Returns the status of a child that has ended, and nothing while it runs. It stays a zombie.
@@ -78,6 +78,6 @@ pub(crate) fn has_left(process: &OwnedFd, patience: Option<Instant>) -> bool {
 mod tests {
     #[test]
     fn the_group_of_this_process_is_alive() {
-        assert!(super::has_living_members(rustix::process::getpgrp()));
+        assert!(super::has_living_members(super::group_of(None).unwrap()));
     }
 }

@@ -383,7 +383,8 @@ fn a_signal_to_the_group_of_a_guardian_does_not_reach_its_task() {
         let script = "until [ -e $D/go ]; do sleep 0.1; done; exit 3";
         let mut guardian = start(&place, &sh(&place, script)).await;
         let group = rustix::process::Pid::from_raw(guardian_pid(&guardian)).unwrap();
-        assert_eq!(rustix::process::getpgid(Some(group)).unwrap(), group, "a group of its own");
+        let (_, _, found) = testkit::processes::stat(group.as_raw_pid()).unwrap();
+        assert_eq!(found, group.as_raw_pid(), "a group of its own");
         rustix::process::kill_process_group(group, Signal::TERM).unwrap();
         std::fs::write(place.file("go"), "").unwrap();
         assert_eq!(record(guardian.exited().await).end, End::Exited(3));

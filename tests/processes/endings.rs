@@ -28,6 +28,24 @@ fn signals_are_told_apart_from_exit_codes() {
 }
 
 #[test]
+fn as_root_a_host_whose_group_began_outside_its_pid_namespace_ends_a_task() {
+    let unshare = || {
+        let mut unshare = std::process::Command::new("unshare");
+        unshare.args(["--pid", "--fork", "--mount-proc"]);
+        unshare
+    };
+    if !unshare().arg("true").status().is_ok_and(|status| status.success()) {
+        return testkit::skips::skip("no pid namespace can be created here");
+    }
+    let wrap = |program: &std::path::Path| {
+        let mut wrapper = unshare();
+        wrapper.arg(program);
+        wrapper
+    };
+    testkit::processes::alone_by(wrap, || assert_eq!(run(&sh("exit 3")).end, End::Exited(3)));
+}
+
+#[test]
 fn a_core_dump_is_reported() {
     let directory = tempfile::tempdir().unwrap();
     let mut command = sh_with_default_signals("ulimit -c unlimited 2>/dev/null && kill -QUIT $$");

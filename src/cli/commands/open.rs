@@ -4,9 +4,8 @@ use std::io::{self, IsTerminal};
 use std::time::Duration;
 
 use leasehold::client::Found;
+use leasehold::internal::os::is_foreground;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::process::getpgrp;
-use rustix::termios::tcgetpgrp;
 
 use crate::cli::args::allow::AllowOption;
 use crate::cli::args::locks::LockOption;
@@ -150,7 +149,7 @@ impl Open {
 /// A background job that read its terminal would be stopped.
 fn has_pressed_enter() -> bool {
     let input = io::stdin();
-    tcgetpgrp(&input) == Ok(getpgrp())
+    is_foreground(&input) == Some(true)
         && poll(&mut [PollFd::new(&input, PollFlags::IN)], Some(&Timespec::default())) == Ok(1)
         && rustix::io::read(&input, &mut [0; 4096]).is_ok_and(|count| count > 0)
 }

@@ -30,5 +30,5 @@ pub(crate) fn erase() -> StderrLock<'static> {
 
 /// A background job would draw over the prompt.
 pub(super) fn is_in_background() -> bool {
-    rustix::termios::tcgetpgrp(stderr()).is_ok_and(|group| group != rustix::process::getpgrp())
+    leasehold::internal::os::is_foreground(stderr()) == Some(false)
 }

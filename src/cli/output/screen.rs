@@ -1,5 +1,6 @@
 //! A full-screen view that is redrawn in place.
 
+use leasehold::internal::os::is_foreground;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::stdio::{stdin, stdout};
 use rustix::termios::{self, LocalModes, OptionalActions, SpecialCodeIndex, Termios};
@@ -61,8 +62,7 @@ pub(crate) struct Screen {
 impl Screen {
     /// A background job would draw over the prompt.
     pub(crate) fn is_available() -> bool {
-        let is_foreground = termios::tcgetpgrp(stdout()) == Ok(rustix::process::getpgrp());
-        is_foreground && !text::is_dumb_terminal()
+        is_foreground(stdout()) == Some(true) && !text::is_dumb_terminal()
     }
 
     /// How many lines fit above the footer.

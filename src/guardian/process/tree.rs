@@ -13,12 +13,13 @@ use std::process::ExitStatus;
 
 use rustix::io::{Errno, pread};
 use rustix::process::{
-    Pid, Signal, WaitId, WaitIdOptions, getpgid, getpgrp, kill_process, kill_process_group, waitid,
+    Pid, Signal, WaitId, WaitIdOptions, kill_process, kill_process_group, waitid,
 };
 
 use super::cgroup::Cgroup;
 use crate::process::End;
 use crate::process::children::{has_left, is_git_daemon, peek, signal_group};
+use crate::process::os::group_of;
 use crate::process::os::procfs::{children_of, stat_of};
 use crate::process::os::{Used, hold_process, reap_counting, signal_process};
 
@@ -94,7 +95,7 @@ impl Tree {
 
     /// Signals the group of the leader. A leader that has no group yet is signalled alone.
     pub(crate) fn signal(&self, signal: Signal) {
-        if self.is_leader_reaped || self.leader.is_init() || self.leader == getpgrp() {
+        if self.is_leader_reaped || self.leader.is_init() || Some(self.leader) == group_of(None) {
             return;
         }
         let _ = signal_group(self.leader, signal);
@@ -208,8 +209,8 @@ impl Tree {
             // A dead process cannot change its group, and the group keeps its id until the process is reaped. Killing
             // the whole group at once leaves no time to fork.
             if let Ok(Some(_)) = peek(pid)
-                && let Ok(group) = getpgid(Some(pid))
-                && group != getpgrp()
+                && let Some(group) = group_of(Some(pid))
+                && Some(group) != group_of(None)
                 && !group.is_init()
             {
                 let _ = kill_process_group(group, Signal::KILL);
@@ -268,7 +269,7 @@ impl Tree {
 /// Whether the process is one of `leaders`, or in the group of one.
 fn is_led_by(pid: Pid, leaders: &[i32]) -> bool {
     let is_listed = |pid: Pid| leaders.contains(&pid.as_raw_nonzero().get());
-    !leaders.is_empty() && (is_listed(pid) || getpgid(Some(pid)).is_ok_and(is_listed))
+    !leaders.is_empty() && (is_listed(pid) || group_of(Some(pid)).is_some_and(is_listed))
 }
 
 /// Whether the process ended by a signal that this module sends.

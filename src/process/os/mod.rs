@@ -7,11 +7,12 @@
 //! |---|---|---|
 //! | `linux/` | the calls that only Linux has | replaced by `portable.rs`, whose functions fail or do nothing |
 //! | [`procfs`], [`lock_table`], [`cgroup`], [`file_system`] | read `/proc` and other tables of Linux | never called |
-//! | `unix.rs`, [`signals`], [`users`], [`libraries`] | the C library of any Unix | the same |
+//! | `unix.rs`, `groups.rs`, [`signals`], [`users`], [`libraries`] | the C library of any Unix | the same |
 //! | `macos.rs` | all code that cannot run on Linux | only on macOS |
 
 pub mod cgroup;
 pub mod file_system;
+mod groups;
 pub(crate) mod libraries;
 pub(crate) mod lock_table;
 #[cfg(target_os = "macos")]
@@ -24,6 +25,8 @@ mod system;
 mod unix;
 pub(crate) mod users;
 
+pub(crate) use groups::group_of;
+pub use groups::is_foreground;
 #[cfg(target_os = "macos")]
 pub use macos::sync_file;
 pub use system::*;

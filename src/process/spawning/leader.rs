@@ -6,12 +6,13 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use rustix::process::{Pid, Signal, getpgrp};
+use rustix::process::{Pid, Signal};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use crate::process::End;
 use crate::process::children::{peek, reap, signal_group};
+use crate::process::os::group_of;
 use crate::process::stretch::stretched;
 
 /// How long a process may take to end after SIGKILL.
@@ -130,7 +131,7 @@ impl Leader {
             state.reaped = true;
             return;
         }
-        if self.pid.is_init() || self.pid == getpgrp() {
+        if self.pid.is_init() || Some(self.pid) == group_of(None) {
             return;
         }
         if let Err(errno) = signal_group(self.pid, signal) {

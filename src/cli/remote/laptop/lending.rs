@@ -9,10 +9,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use leasehold::internal::os::sync_file;
+use leasehold::internal::os::{is_foreground, sync_file};
 use rustix::event::{PollFd, PollFlags, poll};
-use rustix::process::getpgrp;
-use rustix::termios::tcgetpgrp;
 
 use super::tunnel::Tunnel;
 use crate::cli::args::store::StateOption;
@@ -197,7 +195,7 @@ impl Read for Foreground {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         loop {
             let _ = poll(&mut [PollFd::new(&stdin(), PollFlags::IN)], None);
-            if !stdin().is_terminal() || tcgetpgrp(stdin()).is_ok_and(|group| group == getpgrp()) {
+            if !stdin().is_terminal() || is_foreground(stdin()) == Some(true) {
                 return Ok(rustix::io::read(stdin(), buffer)?);
             }
             std::thread::sleep(Duration::from_millis(500));

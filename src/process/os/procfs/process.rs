@@ -177,7 +177,7 @@ mod tests {
         let mut child = std::process::Command::new("sleep").arg("60").spawn().unwrap();
         let stat = stat_of(child.id().cast_signed()).unwrap();
         assert_eq!(stat.parent, std::process::id().cast_signed());
-        assert_eq!(stat.group, rustix::process::getpgrp().as_raw_nonzero().get());
+        assert_eq!(stat.group, rustix::process::Pid::as_raw(crate::process::os::group_of(None)));
         let ours = stat_of(std::process::id().cast_signed()).unwrap();
         assert!(0 < ours.started && ours.started <= stat.started, "{ours:?} {stat:?}");
         child.kill().unwrap();
