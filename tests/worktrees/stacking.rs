@@ -465,6 +465,22 @@ fn the_advice_for_a_blocked_discard_works_after_replies() {
 }
 
 #[test]
+fn work_that_only_removes_lines_of_untaken_work_is_not_taken() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.commit("seq 20 >list");
+        repo.stacked("add", &[], "echo debug >>list; touch feature");
+        repo.stacked("tidy", &["--after-task", "add"], "sed -i /debug/d list");
+        repo.work();
+        assert_eq!(repo.state("tidy"), "merged");
+        repo.commit("sed -i 1d list");
+        assert_eq!(repo.state("tidy"), "merged");
+        repo.commit(&format!("git merge -q --squash {MERGED}"));
+        assert_eq!(["add", "tidy"].map(|name| repo.state(name)), ["taken"; 2]);
+    });
+}
+
+#[test]
 fn unmerged_work_conflicts_only_where_its_merge_would() {
     in_repo(|repo| {
         repo.stacked("one", &[], "echo 1 >shared");

@@ -97,10 +97,31 @@ impl Repository {
         if offer == Offer::ThisVersion || evidence.was_discarded {
             evidence.has_all_content = self.has_content(base, &work.base, &work.head)?;
         }
+        let is_by_content =
+            matches!(evidence.trace, Some(Trace::SameChange | Trace::CorrectedChange));
+        if (is_by_content || evidence.has_all_content) && self.only_undoes_untaken(base, work)? {
+            evidence.trace = evidence.trace.filter(|_| !is_by_content);
+            evidence.has_all_content = false;
+        }
         if evidence.trace.is_some() || evidence.was_rebased {
             evidence.has_no_content = self.lacks(base, work)?;
         }
         Ok(evidence)
+    }
+
+    /// Whether the work only undoes other work that `base` has never got. The content of `base` then says nothing about it.
+    ///
+    /// ```text
+    /// main     A              lacks the line, but has not taken W
+    ///           \
+    /// merged     X───W        X adds a line, and W removes it
+    /// ```
+    fn only_undoes_untaken(&self, base: &str, work: &Work) -> Result<bool> {
+        let Some(fork) = self.merge_base(base, &work.base)? else { return Ok(false) };
+        Ok(*fork != *work.base
+            && !self.holds(base, None, &work.head)?
+            && !self.holds(base, None, &work.base)?
+            && self.has_content(&fork, &work.base, &work.head)?)
     }
 
     /// Searches the history of `tip` for the work, with the cheapest question first.
