@@ -9,6 +9,7 @@ use super::worktree::Unready;
 use super::{FAILED, Runner, STOPPED, say};
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::merge::{Candidate, Checked, Verdict};
+use crate::domain::words::listed;
 use crate::domain::work::phase::Phase;
 use crate::launch::merge_check::MergeCheck;
 use crate::process::End;
@@ -31,7 +32,8 @@ impl Runner {
         say(&candidate.request.in_words());
         self.base = Some(candidate.start.clone());
         let mut merge = Merge { runner: self, tree, wanted };
-        let verdict = candidate.verdict.clone().map_or_else(|| merge.decide(candidate), Ok);
+        let verdict =
+            candidate.verdict.clone().map_or_else(|| merge.alone_or_together(candidate), Ok);
         let verdict = verdict.map_err(|unready| unready.end(tree))?;
         say(verdict.words());
         let is_done = matches!(verdict, Verdict::Done(_));
@@ -41,11 +43,32 @@ impl Runner {
 }
 
 impl Merge<'_> {
+    /// A revert that is refused may still pass together with its companions.
+    fn alone_or_together(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
+        let alone = self.decide(candidate)?;
+        let (Verdict::Refused(_), Some(joint)) = (&alone, candidate.widened()) else {
+            return Ok(alone);
+        };
+        let names = listed(joint.companions.iter().map(|it| &it.name)).unwrap_or_default();
+        say(&format!("trying it together with the discard of {names}"));
+        match self.decide(&joint)? {
+            Verdict::Refused(_) => Ok(alone),
+            together => {
+                self.tree.record.candidate = Some(joint);
+                Ok(together)
+            }
+        }
+    }
+
     fn decide(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
         if candidate.is_stale {
             return self.start_afresh(candidate);
         }
-        let checks = &self.wanted.checks;
+        let mut checks = Vec::from_iter(&self.wanted.checks);
+        if !candidate.companions.is_empty() {
+            // Their own checks leave with them.
+            checks.retain(|check| check.of.task_ids.iter().any(|id| candidate.held.contains(id)));
+        }
         for check in checks.iter().filter(|it| it.of.has_passed && candidate.is_unreviewed) {
             let (line, MergeCheck { place, owner, .. }) = (line_of(&check.command), &check.of);
             if let Some(names) = self.tree.edited_scripts(
@@ -59,7 +82,7 @@ impl Merge<'_> {
                 return Ok(Verdict::Refused(why));
             }
         }
-        for check in checks {
+        for &check in &checks {
             say(&format!("running the check {} of {}", check.of.check.name(), check.of.owner));
             self.runner.set_phase(Some(Phase::Checking(check.of.check.name())));
             let without_ci = self.runner.known_without_ci(self.tree, check, &candidate.base);

@@ -120,7 +120,7 @@ fn a_discard_that_later_work_blocks_names_the_commands_that_get_through() {
         repo.work();
         assert_has(repo.run(&["report", "--json"]), "it still has x, which you asked to discard");
         repo.repairs_with("echo a y >a");
-        for command in repo.problem("x").split('`').skip(1).step_by(2) {
+        for command in repo.problem("x").replace("TASK", "y").split('`').skip(1).step_by(2) {
             repo.run(&Vec::from_iter(command.split(' ').skip(1)));
             repo.work();
         }

@@ -10,6 +10,7 @@ mod client_replies;
 mod clones;
 mod crashes;
 mod dependencies;
+mod entangled;
 mod evidence;
 mod failing_git;
 mod history;

@@ -12,7 +12,7 @@ use super::views::items;
 use crate::serve::client::Server;
 
 impl Repo<'_> {
-    fn stacked(&self, name: &str, options: &[&str], script: &str) {
+    pub(super) fn stacked(&self, name: &str, options: &[&str], script: &str) {
         self.run(&[&["agent", "claude", "--stack", "-n", name, script], options].concat());
     }
 
@@ -37,7 +37,7 @@ impl Repo<'_> {
         Vec::from_iter(diff.lines().filter(is_change)).join(" ")
     }
 
-    fn replied(&self, name: &str, script: &str) {
+    pub(super) fn replied(&self, name: &str, script: &str) {
         self.run(&["reply", name, script]);
         self.work();
     }
@@ -46,7 +46,7 @@ impl Repo<'_> {
         fs::read_to_string(self.bench.file("prompt")).unwrap()
     }
 
-    fn commit(&self, script: &str) {
+    pub(super) fn commit(&self, script: &str) {
         self.sh(&format!("{script}; git add -A; {COMMIT} -m user"));
     }
 }
@@ -425,42 +425,6 @@ fn a_diff_has_its_own_lines_from_among_those_of_later_work() {
         assert_eq!(diffs("rows.1"), ["+cost +1 +3 +one", "-price +cost"]);
         repo.replied("rows.2", "echo more >more");
         assert_eq!(diffs("rows.2"), ["+vat +more -2 +two", "+more"]);
-    });
-}
-
-/// `tax` needs `price`, and each has had a reply that changed its line. Their lines are next to each other.
-fn price_and_tax(repo: &Repo) {
-    repo.commit("echo '! grep -q tax a || grep -q price a' >check");
-    repo.stacked("price", &["--check", "sh check"], "echo price 1 >>a");
-    repo.stacked("tax", &["--check", "sh check", "--after-task", "price"], "echo tax 1 >>a");
-    repo.work();
-    repo.replied("tax", "sed -i 's/tax 1/tax 2/' a");
-    repo.replied("price", "sed -i 's/price 1/price 2/' a");
-}
-
-#[test]
-fn a_reply_on_the_next_line_does_not_block_a_discard() {
-    in_repo(|repo| {
-        price_and_tax(repo);
-        repo.run(&["discard", "tax"]);
-        repo.work();
-        assert_eq!(repo.merged_file("a"), "a price 2");
-    });
-}
-
-#[test]
-fn the_advice_for_a_blocked_discard_works_after_replies() {
-    in_repo(|repo| {
-        price_and_tax(repo);
-        repo.run(&["discard", "price"]);
-        repo.work();
-        let advice = repo.problem("price");
-        let commands = advice.split('`').skip(1).step_by(2);
-        for command in commands.filter(|it| !it.starts_with("leasehold merge")) {
-            repo.run(&Vec::from_iter(command.split(' ').skip(1)));
-            repo.work();
-        }
-        assert_eq!(["price", "tax"].map(|name| repo.state(name)), ["discarded"; 2]);
     });
 }
 

@@ -92,25 +92,30 @@ pub struct MergePlan {
     report: MergeReport,
 }
 
+/// A merge or a revert. `task` is a copy of the one with the result, and `failed` the id of an earlier merge.
+struct NewMerge {
+    request: MergeRequest,
+    task: Box<NewTask>,
+    failed: Option<String>,
+    new_base: Option<NewBase>,
+}
+
 enum Step {
-    /// `task` is a copy of the one with the result, and `failed` the id of an earlier merge.
-    Queue {
-        request: MergeRequest,
-        task: Box<NewTask>,
-        failed: Option<String>,
-        new_base: Option<NewBase>,
-    },
+    Queue(NewMerge),
     /// The merge with this id is already in the queue for this branch.
     Queued(String, String),
     /// Takes the tasks out of the report, and deletes their branch in a repository.
-    Discard { task_ids: Vec<String>, branch: Option<(String, Work)> },
+    Discard {
+        task_ids: Vec<String>,
+        branch: Option<(String, Work)>,
+    },
 }
 
 impl MergePlan {
     /// The tasks whose checks and agents may run.
     pub fn tasks(&self) -> impl Iterator<Item = &NewTask> {
         self.steps.iter().filter_map(|(_, step)| match step {
-            Step::Queue { task, .. } => Some(&**task),
+            Step::Queue(merge) => Some(&*merge.task),
             _ => None,
         })
     }
@@ -211,11 +216,59 @@ impl Queue {
         let MergePlan { steps, caller, mut report } = plan;
         let is_alone = steps.len() == 1;
         self.meter.reach(Stage::Storing, 0, steps.len());
+        let (mut reverts, mut others) = (Vec::new(), Vec::new());
         for (task, step) in steps {
+            match step {
+                Step::Queue(merge) if merge.request.is_revert => reverts.push((task, merge)),
+                step => others.push((task, step)),
+            }
+        }
+        // A revert may have to take the others along, so a worker must find them all at once.
+        if let count @ 1.. = reverts.len() {
+            let queued = self.queue_merges(reverts, caller.as_ref(), &mut report);
+            self.meter.count(count, queued, |()| count).await?;
+        }
+        for (task, step) in others {
             let applied = self.apply_step(task, step, caller.as_ref(), is_alone, &mut report);
             self.meter.count(1, applied, |is_done| usize::from(*is_done)).await?;
         }
         Ok(report)
+    }
+
+    /// Queues these in one transaction.
+    async fn queue_merges(
+        &self,
+        merges: Vec<(TaskRef, NewMerge)>,
+        caller: Option<&Variables>,
+        report: &mut MergeReport,
+    ) -> Result<(), Error> {
+        let (mut submits, mut queued, mut renewed) = (Vec::new(), Vec::new(), Renewed::default());
+        for (task, NewMerge { request, task: source, failed, new_base }) in merges {
+            let is_confined = source.settings.is_confined();
+            let mut merge = source.into_merge(&request);
+            merge.settings.submitter = self.identity().map(str::to_owned);
+            // The checks of other tasks run too. A client may cause that only if it could already run one.
+            merge.settings.permitted = match caller {
+                Some(_) => self.url().check_private().is_ok(),
+                None => merge.settings.permitted && !is_confined,
+            };
+            self.renew(&mut merge.settings, caller, &mut renewed)?;
+            let submit = self.checked_step(merge)?;
+            queued.push(QueuedMerge {
+                task,
+                id: submit.id.clone(),
+                branch: request.merged_branch(),
+            });
+            submits.push(SubmitMerge { submit, failed, new_base });
+        }
+        let first = queued.first().map(|merge| merge.id.clone()).unwrap_or_default();
+        let stored = self.insert(submits, &[&first]).await;
+        let mut warnings =
+            self.queued(stored.map(|_| first).map_err(Into::into), renewed).await?.warnings;
+        warnings.retain(|warning| !report.warnings.contains(warning));
+        report.warnings.extend(warnings);
+        report.queued.extend(queued);
+        Ok(())
     }
 
     /// Returns whether the step has changed something.
@@ -232,29 +285,7 @@ impl Queue {
                 report.queued.push(QueuedMerge { task, id, branch });
                 return Ok(false);
             }
-            Step::Queue { request, task: source, failed, new_base } => {
-                let is_confined = source.settings.is_confined();
-                let (mut merge, mut renewed) = (source.into_merge(&request), Renewed::default());
-                merge.settings.submitter = self.identity().map(str::to_owned);
-                // The checks of other tasks run too. A client may cause that only if it could already run one.
-                merge.settings.permitted = match caller {
-                    Some(_) => self.url().check_private().is_ok(),
-                    None => merge.settings.permitted && !is_confined,
-                };
-                self.renew(&mut merge.settings, caller, &mut renewed)?;
-                let submit = self.checked_step(merge)?;
-                let id = submit.id.clone();
-                let stored = self.insert(SubmitMerge { submit, failed, new_base }, &[&id]).await;
-                let mut queued =
-                    self.queued(stored.map(|_| id).map_err(Into::into), renewed).await?;
-                queued.warnings.retain(|warning| !report.warnings.contains(warning));
-                report.warnings.extend(queued.warnings);
-                report.queued.push(QueuedMerge {
-                    task,
-                    id: queued.id,
-                    branch: request.merged_branch(),
-                });
-            }
+            Step::Queue(merge) => self.queue_merges(vec![(task, merge)], caller, report).await?,
             Step::Discard { task_ids, branch } => {
                 let at = self.shared.clock.now();
                 let other_repository = branch

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 
 use super::inbox::Entry;
-use super::{MergeOptions, MergePlan, Step, in_repository, refusal};
+use super::{MergeOptions, MergePlan, NewMerge, Step, in_repository, refusal};
 use crate::client::Queue;
 use crate::client::copy::copy_of;
 use crate::client::left_out::LeftOut;
@@ -307,7 +307,12 @@ impl Queue {
             work_id: entry.stored.work.tree_id.clone(),
             branch: request.base_branch.clone(),
         });
-        Ok(Step::Queue { request, task, failed: failed.map(|last| last.id.clone()), new_base })
+        Ok(Step::Queue(NewMerge {
+            request,
+            task,
+            failed: failed.map(|last| last.id.clone()),
+            new_base,
+        }))
     }
 }
 

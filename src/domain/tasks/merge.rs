@@ -179,6 +179,12 @@ pub(crate) struct Candidate {
     pub erased: Option<String>,
     /// For a revert, what to do if later work needs this work.
     pub advice: String,
+    /// For a revert, the other work that leaves with this work.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub companions: Vec<Work>,
+    /// For a revert, what to try if this commit fails its checks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub with_companions: Option<Box<Candidate>>,
     /// Why the checks are not quite those of the tasks.
     pub doubts: Vec<String>,
     /// Whether an agent has worked on it since a user last asked for its merge.
@@ -188,6 +194,23 @@ pub(crate) struct Candidate {
     /// Whether a user has accepted a check with warnings.
     pub accepts_doubts: bool,
     pub verdict: Option<Verdict>,
+}
+
+impl Candidate {
+    /// The revert that also takes out the companions. It keeps what was found out about the checks of this one.
+    pub fn widened(&self) -> Option<Candidate> {
+        let Candidate { commit, erased, held, companions, .. } = *self.with_companions.clone()?;
+        Some(Candidate { commit, erased, held, companions, with_companions: None, ..self.clone() })
+    }
+}
+
+/// What the store knows about the other results of a merged branch, as far as a revert needs it.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Neighbours {
+    /// The ids of the stacked tasks that merged branches offer.
+    pub stacked: Vec<String>,
+    /// The work whose own discard is waiting, and that should leave too.
+    pub companions: Vec<Work>,
 }
 
 /// What the checks of a merge have shown.

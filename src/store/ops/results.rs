@@ -295,6 +295,20 @@ impl Operation for SubmitMerge {
     }
 }
 
+/// Stores all of these merges, or none.
+impl Operation for Vec<SubmitMerge> {
+    const NAME: &'static str = "submit merges";
+    type Output = ();
+
+    fn evidence(&self, (): &()) -> Option<Evidence<'_>> {
+        self.first()?.evidence(&())
+    }
+
+    fn run(&self, conn: &mut AnyConn) -> QueryResult<()> {
+        self.iter().try_for_each(|merge| merge.run(conn))
+    }
+}
+
 /// What the merge queue stores in the transaction of an outcome, so that no crash can drop a step.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Sequel {

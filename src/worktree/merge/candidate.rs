@@ -3,10 +3,10 @@
 use indexmap::IndexSet;
 
 use super::evidence::Discarded;
-use super::ledger::{BASE, Entry, Target, UNCHECKED, entries_in, trailer};
+use super::ledger::{BASE, Entry, REVERT, Target, UNCHECKED, entries_in, trailer};
 use super::locating::in_files;
 use super::repository::{Merged, Repository};
-use crate::domain::merge::{Candidate, Checked, MergeRequest, Verdict, Work};
+use crate::domain::merge::{Candidate, Checked, MergeRequest, Neighbours, Verdict, Work};
 use crate::domain::options::TaskOptions;
 use crate::domain::title::{TASK_TRAILER, TRAILER, commit_message};
 use crate::domain::work::ids::CommitId;
@@ -33,7 +33,6 @@ pub(super) struct Combined {
 
 impl Repository {
     /// `foundations` has the nearest first. With `is_idle`, commits after the task's own are the user's and count too.
-    /// `stacked` are the ids of the stacked tasks that merged branches offer.
     pub(crate) fn candidate(
         &self,
         request: MergeRequest,
@@ -41,7 +40,7 @@ impl Repository {
         foundations: &[Foundation],
         is_idle: bool,
         options: &TaskOptions,
-        stacked: &[String],
+        neighbours: &Neighbours,
     ) -> Result<Candidate> {
         let mut target = self.target(&request.base_branch)?;
         let name = request.merged_branch();
@@ -62,7 +61,7 @@ impl Repository {
         let verdict = match self.objection(&target.base_branch) {
             Some((why, advice)) => Some(Verdict::Refused(format!("{why}; {advice}"))),
             None if candidate.request.is_revert => {
-                self.take_out(&mut candidate, &mut target, stacked)?
+                self.take_out(&mut candidate, &mut target, neighbours)?
             }
             None if candidate.request.is_rebuild => self.rebuild(&mut candidate, &mut target)?,
             None => self.put_in(&mut candidate, &mut target, foundations, options)?,
@@ -276,18 +275,26 @@ impl Repository {
         Ok(false)
     }
 
-    /// The change that brings back reverted work. If the user has amended the revert, that is the work itself.
-    fn undoing(&self, revert: &str, work: &Work) -> Result<[String; 2]> {
+    /// The changes that bring back reverted work. If the user has amended the revert, that is the work itself.
+    fn undoing(&self, revert: &str, work: &Work) -> Result<Vec<[String; 2]>> {
         let before = format!("{revert}^");
+        let message = self.ask(&["log", "-1", "--format=%B", revert, "--"])?;
+        // Undoing such a revert would bring back the other work too.
+        if message.lines().filter(|line| line.starts_with(REVERT)).count() > 1 {
+            let start = &work.earlier.first().unwrap_or(work).base;
+            let entries = entries_in(&self.log(&before, [start, start])?).0.into_iter();
+            let own = entries.filter(|entry| entry.work.tree_id == work.tree_id);
+            return Ok(own.map(|entry| entry.change).collect());
+        }
         let mut others = self.changed(revert, &before, &[])?;
         for Work { base, head, .. } in work.earlier.iter().chain([work]) {
             let own = self.unless_gone(&[base, head], self.changed(base, head, &[]))?;
             others = &others - &own.unwrap_or_default();
         }
         Ok(if others.is_empty() {
-            [revert.into(), before]
+            vec![[revert.into(), before]]
         } else {
-            [work.base.to_string(), work.head.to_string()]
+            vec![[work.base.to_string(), work.head.to_string()]]
         })
     }
 
@@ -343,7 +350,7 @@ impl Repository {
         // git would skip commits that are in the history, although their content was reverted.
         let revert = self.revert_of(work, onto)?;
         let mut restored =
-            Vec::from_iter(revert.as_ref().map(|it| self.undoing(it, work)).transpose()?);
+            revert.as_ref().map(|it| self.undoing(it, work)).transpose()?.unwrap_or_default();
         let mut is_rewritten = false;
         if let Some(held) = target.held(&work.tree_id) {
             // After an amend, a merge would keep what the user has removed.

@@ -9,7 +9,7 @@
 
 use super::ledger::{BASE, Target};
 use super::repository::Repository;
-use crate::domain::merge::Work;
+use crate::domain::work::ids::WorkId;
 use crate::worktree::Result;
 use crate::worktree::commit::with_identity;
 
@@ -24,7 +24,7 @@ pub const USERS_REFERENCES: [&str; 4] = [
 /// A box has few of the laptop's references. For each merged branch, one below this prefix names the last commit that they have.
 pub const PUBLISHED: &str = "refs/leasehold/published/";
 
-/// A merged branch without one result.
+/// A merged branch without the discarded work.
 pub(super) struct Erased {
     pub tip: String,
     /// The oldest commit that it lacks.
@@ -41,10 +41,16 @@ impl Repository {
     }
 
     /// Returns `None` if the work must be reverted instead: its commits are published, or a later one does not apply without them.
-    pub(super) fn erase(&self, target: &Target, tip: &str, work: &Work) -> Result<Option<Erased>> {
-        let entries = target.entries_of(&work.tree_id).into_iter();
+    pub(super) fn erase(
+        &self,
+        target: &Target,
+        tip: &str,
+        tree_ids: &[&WorkId],
+    ) -> Result<Option<Erased>> {
+        let entries = target.entries.iter().filter(|entry| tree_ids.contains(&&entry.work.tree_id));
         // A rebase or a rebuild may have left several results in one commit.
-        let own = entries.map(|entry| entry.commit.filter(|commit| *commit == entry.change[1]));
+        let own =
+            entries.map(|entry| entry.commit.clone().filter(|commit| *commit == entry.change[1]));
         let dropped: Vec<String> = own.collect::<Option<_>>().unwrap_or_default();
         let Some(first) = dropped.first() else { return Ok(None) };
         if !target.lost_trailers.is_empty() || self.is_published(first)? {
@@ -82,7 +88,7 @@ impl Repository {
         }
 
         let files = self.files_of(&onto)?;
-        let settled = self.settle_shared(target, tip, &work.tree_id, files.clone())?;
+        let settled = self.settle_shared(target, tip, tree_ids, files.clone())?;
         if settled != files {
             let base = self.merge_base(&target.base, &onto)?;
             let message = format!(

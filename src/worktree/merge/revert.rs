@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::ledger::{Entry, REVERT, Target};
 use super::repository::{Merged, Repository};
-use crate::domain::merge::{Candidate, Verdict, Work};
+use crate::domain::merge::{Candidate, Neighbours, Verdict, Work};
 use crate::domain::title::commit_message;
 use crate::domain::words::{at_most, short_id};
 use crate::domain::work::ids::WorkId;
@@ -13,13 +13,12 @@ use crate::worktree::diff::fork_point;
 use crate::worktree::{Result, listed};
 
 impl Repository {
-    /// The base's new commits stay out, so that a discard can end a conflict with them. `stacked` are the ids of the stacked
-    /// tasks that merged branches offer.
+    /// The base's new commits stay out, so that a discard can end a conflict with them.
     pub(super) fn take_out(
         &self,
         candidate: &mut Candidate,
         target: &mut Target,
-        stacked: &[String],
+        neighbours: &Neighbours,
     ) -> Result<Option<Verdict>> {
         let work = &candidate.work;
         let uptake = self.uptake_of_held(target, work)?;
@@ -28,7 +27,7 @@ impl Repository {
             return Ok(Some(if uptake == Uptake::Taken {
                 Verdict::Refused(format!("{} has it by now; revert it there", target.base_branch))
             } else {
-                Verdict::Done(format!("not in {}", candidate.request.merged_branch()))
+                Verdict::Done(format!("already out of {}", candidate.request.merged_branch()))
             }));
         };
         // Rebuild on the base instead of reverting, which could conflict with later results that the user has also taken.
@@ -40,24 +39,33 @@ impl Repository {
             }
             return Ok(None);
         }
-        let may_erase = self.offers_only(target, stacked)?;
-        let erased = if may_erase { self.erase(target, &tip, work)? } else { None };
+        for other in &neighbours.companions {
+            if self.uptake_of_held(target, other)? == Uptake::Untouched {
+                candidate.companions.push(other.clone());
+            }
+        }
+        let tree_ids =
+            Vec::from_iter(candidate.companions.iter().chain([work]).map(|it| &it.tree_id));
+        let may_erase = self.offers_only(target, &neighbours.stacked)?;
+        let erased = if may_erase { self.erase(target, &tip, &tree_ids)? } else { None };
         candidate.commit = match &erased {
             Some(erased) => erased.tip.clone(),
             None => {
-                let merged = self.without(target, &tip, &[&work.tree_id])?;
+                let merged = self.without(target, &tip, &tree_ids)?;
                 if !merged.is_clean {
                     let words = self.conflict_in_words(target, work, &merged.conflicts())?;
                     let advice = self.way_through(target, work, Some(merged.conflicts()))?;
                     return Ok(Some(Verdict::Refused(format!("its revert {words}; {advice}"))));
                 }
-                self.revert(target, &tip, work, merged.files)?
+                let files = self.settle_shared(target, &tip, &tree_ids, merged.files)?;
+                let message = revert_message(work, &candidate.companions);
+                self.commit(&files, &[&self.with_trailers(target, &tip)?], &message)?
             }
         };
         candidate.advice = self.way_through(target, work, None)?;
         candidate.erased = erased.map(|erased| erased.first);
         candidate.start = tip;
-        target.entries.retain(|entry| entry.work.tree_id != work.tree_id);
+        target.entries.retain(|entry| !tree_ids.contains(&&entry.work.tree_id));
         Ok(None)
     }
 
@@ -69,18 +77,6 @@ impl Repository {
             }
         }
         Ok(true)
-    }
-
-    /// Commits `files`, which are those of `tip` without the work.
-    fn revert(&self, target: &Target, tip: &str, work: &Work, files: String) -> Result<String> {
-        let subject = work.description.subject.as_ref().unwrap_or(&work.description.title);
-        let message = commit_message(
-            &format!("Revert \"{}\"", at_most(subject, 63)),
-            &format!("{} was discarded.", work.name),
-            &format!("{REVERT}{}", work.tree_id),
-        );
-        let files = self.settle_shared(target, tip, &work.tree_id, files)?;
-        self.commit(&files, &[&self.with_trailers(target, tip)?], &message)
     }
 
     /// Reverts the work of these sessions, newest first, up to the first conflict.
@@ -127,10 +123,11 @@ impl Repository {
         &self,
         target: &Target,
         tip: &str,
-        tree_id: &WorkId,
+        tree_ids: &[&WorkId],
         mut files: String,
     ) -> Result<String> {
-        let (own, others): (Vec<_>, Vec<_>) = target.works().partition(|it| it.tree_id == *tree_id);
+        let (own, others): (Vec<_>, Vec<_>) =
+            target.works().partition(|it| tree_ids.contains(&&it.tree_id));
         let mut changes = Vec::new();
         for Work { base, head, .. } in own {
             let [base, head] = self.beyond_base(target, tip, [base, head])?;
@@ -175,12 +172,23 @@ impl Repository {
         let ids = Vec::from_iter(later.iter().map(|it| short_id(&it.task_id))).join(" ");
         Ok(match listed(later.iter().map(|it| &it.name)) {
             Some(names) => format!(
-                "first discard the later work that needs it, which is among {names}, and then repeat this discard; \
-                 or take out all of these with `leasehold discard {ids}` and `leasehold wait {ids}`, \
-                 then this one with `leasehold discard {own}` and `leasehold wait {own}`, \
-                 and bring back what you want with `leasehold merge {ids}`, which may pay for repairs"
+                "discard it together with the later work that needs it; `leasehold discard {own} {ids}` also takes out {names}, \
+                 and `leasehold merge TASK` brings one of those back, which may pay for a repair"
             ),
             None => "undo the work on the merged branch yourself".into(),
         })
     }
+}
+
+fn revert_message(work: &Work, companions: &[Work]) -> String {
+    let subject = work.description.subject.as_ref().unwrap_or(&work.description.title);
+    let others = listed(companions.iter().map(|it| &it.name));
+    let others = others.map(|names| format!(", together with {names}")).unwrap_or_default();
+    let trailers =
+        std::iter::once(work).chain(companions).map(|it| format!("{REVERT}{}", it.tree_id));
+    commit_message(
+        &format!("Revert \"{}\"", at_most(subject, 63)),
+        &format!("{} was discarded{others}.", work.name),
+        &Vec::from_iter(trailers).join("\n"),
+    )
 }

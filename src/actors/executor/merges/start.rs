@@ -5,7 +5,7 @@ use crate::client::merge::in_repository;
 use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::EndedBy;
 use crate::domain::isolation::Isolation;
-use crate::domain::merge::{Candidate, MergeRequest, Verdict, Work};
+use crate::domain::merge::{Candidate, MergeRequest, Neighbours, Verdict, Work};
 use crate::domain::settings::TaskSettings;
 use crate::domain::words::short_id;
 use crate::domain::work::facts::Location;
@@ -125,24 +125,39 @@ pub(in crate::actors::executor) async fn plan(
             .read(|| description_of(work.task_id.to_string(), merged.map(ToString::to_string)))
             .await;
     }
-    let checkout = tree.repository.clone();
-    let options = settings.options();
     let mut stacked = Vec::new();
     if request.is_revert {
         stacked.extend(services.read(watched_results).await.into_iter().map(|it| it.task_id));
     }
-    let build = move || {
+    let (checkout, options) = (tree.repository.clone(), settings.options());
+    let build = move |companions| {
         Repository::open(&checkout, path.as_deref())?.candidate(
             request,
             &work,
             &foundations,
             is_idle,
             &options,
-            &stacked,
+            &Neighbours { stacked, companions },
         )
     };
-    let candidate = off_thread(build).await.map_err(WorktreeError::from).flatten();
-    let mut candidate = candidate.map_err(|error| failure(SPAWN_ERROR, &error))?;
+    let candidate_with = |companions: Vec<Work>| {
+        let build = build.clone();
+        async move {
+            let built = off_thread(move || build(companions)).await.map_err(WorktreeError::from);
+            built.flatten().map_err(|error| failure(SPAWN_ERROR, &error))
+        }
+    };
+    let mut candidate = candidate_with(Vec::new()).await?;
+    let companions = companions_of(services, &candidate).await;
+    if !companions.is_empty() {
+        let joint = candidate_with(companions).await?;
+        let is_possible = joint.verdict.is_none() && !joint.companions.is_empty();
+        if is_possible && candidate.verdict.is_some() {
+            candidate = joint;
+        } else if is_possible {
+            candidate.with_companions = Some(Box::new(joint));
+        }
+    }
     if candidate.request.accepted.is_none()
         && !candidate.request.is_rebuild
         && let Some(id) = merged_original(services, &candidate).await
@@ -160,6 +175,28 @@ pub(in crate::actors::executor) async fn plan(
     // The runner has it among `checks`.
     settings.contract = None;
     Ok((candidate, checks))
+}
+
+/// The other work in the merged branch whose discard is waiting. A revert that fails alone takes it along, since results can need
+/// each other after a reply. The companion's own revert then has only its branch to delete.
+async fn companions_of(services: &Services, candidate: &Candidate) -> Vec<Work> {
+    let may_fail = matches!(candidate.verdict, None | Some(Verdict::Refused(_)));
+    if !candidate.request.is_revert || !may_fail {
+        return Vec::new();
+    }
+    let held = services.read(|| worktrees_of(candidate.held_before.clone())).await;
+    let mut tree_ids = Vec::from_iter(held.into_iter().map(|tree| tree.tree_id));
+    tree_ids.retain(|id| **id != *candidate.work.tree_id);
+    let mut companions = Vec::new();
+    for result in services.read(|| stored_results(Some(tree_ids.clone()))).await {
+        let is_unwanted = result.last_merge.is_some_and(|last| {
+            last.merge_request().is_some_and(|request| request.is_revert) && !last.has_ended()
+        });
+        if is_unwanted && !services.read(|| has_open_reply(result.tree.tree_id.clone())).await {
+            companions.push(result.work);
+        }
+    }
+    companions
 }
 
 /// Finds an earlier try of the same task in the merged branch, unless this one is there too.
