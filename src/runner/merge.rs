@@ -43,7 +43,7 @@ impl Runner {
 }
 
 impl Merge<'_> {
-    /// A revert that is refused may still pass together with its companions.
+    /// Runs the checks. If a revert is refused, tries again with its companions removed too.
     fn alone_or_together(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
         let alone = self.decide(candidate)?;
         let (Verdict::Refused(_), Some(joint)) = (&alone, candidate.widened()) else {
@@ -66,7 +66,7 @@ impl Merge<'_> {
         }
         let mut checks = Vec::from_iter(&self.wanted.checks);
         if !candidate.companions.is_empty() {
-            // Their own checks leave with them.
+            // Skip the checks that belong only to the results being removed.
             checks.retain(|check| check.of.task_ids.iter().any(|id| candidate.held.contains(id)));
         }
         for check in checks.iter().filter(|it| it.of.has_passed && candidate.is_unreviewed) {

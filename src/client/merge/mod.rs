@@ -216,15 +216,17 @@ impl Queue {
         let MergePlan { steps, caller, mut report } = plan;
         let is_alone = steps.len() == 1;
         self.meter.reach(Stage::Storing, 0, steps.len());
-        let (mut reverts, mut others) = (Vec::new(), Vec::new());
+        let mut reverts = Vec::new();
+        let mut others = Vec::new();
         for (task, step) in steps {
             match step {
                 Step::Queue(merge) if merge.request.is_revert => reverts.push((task, merge)),
                 step => others.push((task, step)),
             }
         }
-        // A revert may have to take the others along, so a worker must find them all at once.
-        if let count @ 1.. = reverts.len() {
+        // Store the reverts together: if the first one fails alone, the worker looks for the others.
+        if !reverts.is_empty() {
+            let count = reverts.len();
             let queued = self.queue_merges(reverts, caller.as_ref(), &mut report);
             self.meter.count(count, queued, |()| count).await?;
         }
@@ -242,7 +244,9 @@ impl Queue {
         caller: Option<&Variables>,
         report: &mut MergeReport,
     ) -> Result<(), Error> {
-        let (mut submits, mut queued, mut renewed) = (Vec::new(), Vec::new(), Renewed::default());
+        let mut submits = Vec::new();
+        let mut queued = Vec::new();
+        let mut renewed = Renewed::default();
         for (task, NewMerge { request, task: source, failed, new_base }) in merges {
             let is_confined = source.settings.is_confined();
             let mut merge = source.into_merge(&request);

@@ -179,10 +179,10 @@ pub(crate) struct Candidate {
     pub erased: Option<String>,
     /// For a revert, what to do if later work needs this work.
     pub advice: String,
-    /// For a revert, the other work that leaves with this work.
+    /// For a revert, the other results that its commit also removes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub companions: Vec<Work>,
-    /// For a revert, what to try if this commit fails its checks.
+    /// For a revert, a second try that also removes the companions. It runs if this commit fails its checks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub with_companions: Option<Box<Candidate>>,
     /// Why the checks are not quite those of the tasks.
@@ -197,19 +197,19 @@ pub(crate) struct Candidate {
 }
 
 impl Candidate {
-    /// The revert that also takes out the companions. It keeps what was found out about the checks of this one.
+    /// Returns this revert with its commit replaced by the one that also removes the companions.
     pub fn widened(&self) -> Option<Candidate> {
         let Candidate { commit, erased, held, companions, .. } = *self.with_companions.clone()?;
         Some(Candidate { commit, erased, held, companions, with_companions: None, ..self.clone() })
     }
 }
 
-/// What the store knows about the other results of a merged branch, as far as a revert needs it.
+/// What a revert needs to know about the other results in the merged branch.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Neighbours {
     /// The ids of the stacked tasks that merged branches offer.
     pub stacked: Vec<String>,
-    /// The work whose own discard is waiting, and that should leave too.
+    /// The results to remove as well. Each is waiting to be discarded.
     pub companions: Vec<Work>,
 }
 

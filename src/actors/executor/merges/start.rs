@@ -129,7 +129,8 @@ pub(in crate::actors::executor) async fn plan(
     if request.is_revert {
         stacked.extend(services.read(watched_results).await.into_iter().map(|it| it.task_id));
     }
-    let (checkout, options) = (tree.repository.clone(), settings.options());
+    let checkout = tree.repository.clone();
+    let options = settings.options();
     let build = move |companions| {
         Repository::open(&checkout, path.as_deref())?.candidate(
             request,
@@ -177,8 +178,10 @@ pub(in crate::actors::executor) async fn plan(
     Ok((candidate, checks))
 }
 
-/// The other work in the merged branch whose discard is waiting. A revert that fails alone takes it along, since results can need
-/// each other after a reply. The companion's own revert then has only its branch to delete.
+/// Finds the other results in the merged branch that are waiting to be discarded.
+///
+/// After a reply, two results can need each other, so a revert that fails alone removes these too. Their own reverts still run,
+/// and delete their branches.
 async fn companions_of(services: &Services, candidate: &Candidate) -> Vec<Work> {
     let may_fail = matches!(candidate.verdict, None | Some(Verdict::Refused(_)));
     if !candidate.request.is_revert || !may_fail {
