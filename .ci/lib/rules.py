@@ -19,7 +19,7 @@ SYSTEM_CODE = r'"/(proc|sys)["/]|\blibc::|\bos::linux\b|\btarget_os\b|\bclient_o
 # Besides stored_text.rs, these read the messages of agents, git, databases, the system and serde.
 MESSAGE_READERS = "|".join(
     [
-        *("domain/compat/stored_text", "agents/", "worktree/(origin|space)", "domain/text/cause"),
+        *("domain/tasks/stored_text", "agents/", "worktree/(origin|space)", "domain/text/cause"),
         *("store/error", "store/connection/postgres", "cli/commands/submit/records"),
     ]
 )

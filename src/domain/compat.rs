@@ -1,7 +1,5 @@
 //! Fields and modules under their names of release c796925, and the text that earlier releases store.
 
-pub(crate) mod stored_text;
-
 use ref_cast::RefCast;
 
 use crate::domain::text::json::{self, Value};

@@ -33,7 +33,8 @@ pub use tasks::{
 };
 pub(crate) use tasks::{
     agent_outcome, changes, check_progress, checkouts, diagnosis, grounds, isolated_reply,
-    isolation, merge, moves, network, options, out_of_memory, remote, sizes, surroundings, title,
+    isolation, merge, moves, network, options, out_of_memory, remote, sizes, stored_text,
+    surroundings, title,
 };
 #[cfg(feature = "postgres")]
 pub(crate) use text::cut_json;

@@ -22,7 +22,6 @@ use std::fmt::Display;
 
 use serde::Serialize;
 
-use crate::domain::compat::stored_text::{has_reopening, without_remedy};
 use crate::domain::describe::quoted;
 use crate::domain::scheduling::gpus::of_token as gpus_of;
 use crate::domain::scheduling::host_name::HostName;
@@ -30,6 +29,7 @@ use crate::domain::scheduling::limit::{self, UNTIL_OPENED};
 use crate::domain::scheduling::pause::{Pause, Scope, TaskPause};
 use crate::domain::scheduling::resources::of_token as amount_of;
 use crate::domain::scheduling::stagger;
+use crate::domain::stored_text::{has_reopening, without_remedy};
 use crate::domain::tasks::capability::{
     AGENTS, BATCHES, BEHIND, CapabilityClass, FORMATS, OURS, PAUSED, PERMITTED, SNAPSHOTS,
     WORKTREES, host_of_worker, host_token, is_derived, is_elsewhere, serves_target, studio_token,

@@ -11,7 +11,6 @@ use tracing::{debug, info, warn};
 use super::survey::Survey;
 use super::{Pool, locks};
 use crate::domain::cause::{EarlierCause, cause};
-use crate::domain::compat::stored_text::is_silent_exit;
 use crate::domain::ending::{Ending, start_failure, storable};
 use crate::domain::gpus::{self, Device, SetAside};
 use crate::domain::harmless::cut;
@@ -20,6 +19,7 @@ use crate::domain::json;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
+use crate::domain::stored_text::is_silent_exit;
 use crate::process::machine_lock::{ByteLocks, LockDir};
 
 const FILE: &str = "gpu-health";

@@ -17,13 +17,13 @@ use super::{
 };
 use crate::agents::Briefing;
 use crate::domain::allow::AllowList;
-use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::ExecuteError;
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::{COMMAND, need_li};
 use crate::domain::paths::is_path;
 use crate::domain::run::ClaimedTask;
 use crate::domain::settings::TaskSettings;
+use crate::domain::stored_text::SPAWN_ERROR;
 use crate::process::{Inherit, SpawnError, TaskCommand};
 
 /// The kind of the error of a task that needs `li` when `li` is missing.

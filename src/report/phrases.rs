@@ -2,7 +2,6 @@
 
 use crate::agents::compat::said;
 use crate::domain::cause::{EarlierCause, cause};
-use crate::domain::compat::stored_text;
 use crate::domain::describe::{describe, quoted};
 use crate::domain::ending::start_failure;
 use crate::domain::harmless::{cut, uncoloured};
@@ -10,6 +9,7 @@ use crate::domain::json::Value;
 use crate::domain::reason::ReasonCode;
 use crate::domain::secret;
 use crate::domain::status::Status;
+use crate::domain::stored_text;
 use crate::domain::work::released;
 use crate::store::Run;
 

@@ -3,12 +3,12 @@
 use super::phrases::{attention_of, is_cancelled_unstarted, outcome_of};
 use crate::agents::compat::said;
 use crate::domain::cause::{cause_of_check, collection_error};
-use crate::domain::compat::stored_text::is_silent_exit;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::grounds::{CommandEnd, Grounds};
 use crate::domain::harmless::{Terminal, cut, last_redraw};
 use crate::domain::secret::masked;
 use crate::domain::status::Status;
+use crate::domain::stored_text::is_silent_exit;
 use crate::store::Run;
 
 /// The most columns of a command, a reason, and a line of output.

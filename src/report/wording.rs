@@ -8,13 +8,13 @@ use super::{
     RunningTask, SetAsideBranch, WaitingTasks,
 };
 use crate::domain::agent_outcome::AgentOutcome;
-use crate::domain::compat::stored_text::{has_reopening, spawn_error};
 use crate::domain::describe::quoted;
 use crate::domain::isolation::Isolation;
 use crate::domain::merge::MERGED_PREFIX;
 use crate::domain::missed::MissedCause;
 use crate::domain::model_limit::is_of_known_model;
 use crate::domain::notation::{length_in_words, size_in_words};
+use crate::domain::stored_text::{has_reopening, spawn_error};
 use crate::domain::timestamp;
 use crate::domain::words::{plural, short_id};
 use crate::domain::work::advice::Step;

@@ -22,7 +22,6 @@ use guarded::Guarded;
 pub use settings::Mode;
 
 use self::open::blame_full_disk;
-use super::compat::stand_ins;
 use super::engine::{
     AnyConn, Evidence, IDLE_LIMIT, LONGEST_WAIT, Query, TxError, Work, allow_slow_link, is_idle,
     lock_keys, write_and_announce,
@@ -31,6 +30,7 @@ use super::erased::with_stand_ins;
 use super::error::{StoreError, is_connection_lost, is_read_only_session, is_transaction_victim};
 use super::files::pin::Pin;
 use super::inspect::Verdict;
+use super::old_formats::stand_ins;
 #[cfg(feature = "postgres")]
 use super::ops::{Made, PlainChange, make_plain_changes};
 use super::ops::{Operation, is_announced, is_stored};

@@ -75,7 +75,7 @@ where
     Ok(rows)
 }
 
-/// What [replaces](super::compat::stand_ins) the tables of an unmigrated store.
+/// What [replaces](super::old_formats::stand_ins) the tables of an unmigrated store.
 pub(crate) struct StandIns {
     /// The body of a `WITH` clause.
     pub tables: String,

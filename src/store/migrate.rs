@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use diesel::migration::MigrationSource;
 
-use super::compat::{format1, lock_out_old_releases};
 use super::engine::{AnyConn, LONGEST_WAIT, MultiBackend, TxError, lock_keys, write_tx};
 use super::error::{is_busy, is_transaction_victim};
 use super::inspect::{Inspection, Verdict};
 use super::migrations::{self, CONTRACT};
+use super::old_formats::{format1, lock_out_old_releases};
 use super::prelude::*;
 use super::privileges;
 use super::restored::raise_event_offset;

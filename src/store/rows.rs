@@ -15,7 +15,6 @@ use super::schema::{
 use crate::domain::QueueTime;
 use crate::domain::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::capability::BATCHES;
-use crate::domain::compat::stored_text;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::event::EventId;
 use crate::domain::grounds::Grounds;
@@ -23,6 +22,7 @@ use crate::domain::merge::{KIND, MergeRequest};
 use crate::domain::reason::ReasonCode;
 use crate::domain::results::Cause;
 use crate::domain::status::Status;
+use crate::domain::stored_text;
 use crate::domain::work::facts::{Facts, TurnOutcome};
 use crate::domain::workflow::BegunStep;
 use crate::domain::worktree::TARGET;

@@ -1,4 +1,4 @@
-"""The only reader of our own English in Studio's rows. See src/domain/compat/stored_text.rs."""
+"""The only reader of our own English in Studio's rows. See src/domain/tasks/stored_text.rs."""
 
 from __future__ import annotations
 

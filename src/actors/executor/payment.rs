@@ -3,13 +3,13 @@
 use std::mem::discriminant;
 
 use crate::actors::services::Services;
-use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::ending::Ending;
 use crate::domain::grounds::Grounds;
 use crate::domain::reason::ReasonCode;
 use crate::domain::run::Attempt;
+use crate::domain::stored_text;
 use crate::domain::work::payment::{self, FailedCheck, Payment, Refusal, Setback};
 use crate::store::ops::{Outcome, find_failed_step, find_settings, task_history};
 

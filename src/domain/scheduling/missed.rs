@@ -7,8 +7,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::schedule::{ON_TIME, Times};
-use crate::domain::compat::stored_text;
 use crate::domain::erased::Sort;
+use crate::domain::stored_text;
 use crate::domain::text::timestamp;
 
 /// The times of one span are counted one by one.

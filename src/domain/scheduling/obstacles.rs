@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use super::health::{LONG_RUN, MAX_STREAK, family_of, probe_delay};
 use super::symptom::Symptom;
-use crate::domain::compat::stored_text::{silent_exit, spawn_error, start_fault};
 use crate::domain::erased::Sort;
+use crate::domain::stored_text::{silent_exit, spawn_error, start_fault};
 use crate::domain::tasks::describe::describe;
 use crate::domain::tasks::ending::Ending;
 use crate::domain::tasks::grounds::{CommandEnd, StartFault};

@@ -1,6 +1,6 @@
 //! Why a task got its status, as data. It is stored in the evidence of the transition, beside the summary that words it.
 //!
-//! Decide from this, never from the summary. `compat::stored_text` reads the rows that lack it.
+//! Decide from this, never from the summary. `stored_text` reads the rows that lack it.
 
 use std::fmt;
 

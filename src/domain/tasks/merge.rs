@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use next::{Ended, Next, next_step};
 
-use crate::domain::compat::stored_text;
+use crate::domain::stored_text;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map};
 use crate::domain::text::words::plural;

@@ -36,6 +36,7 @@ pub mod settings;
 pub(crate) mod sizes;
 pub mod spec;
 pub mod status;
+pub(crate) mod stored_text;
 pub mod submitter;
 pub(crate) mod surroundings;
 pub mod task;

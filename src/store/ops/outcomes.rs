@@ -15,7 +15,6 @@ use super::tasks::{
 use super::{Operation, fraction};
 use crate::domain::agent_options::DEFAULT_BACKOFF;
 use crate::domain::cause::cause;
-use crate::domain::compat::stored_text;
 use crate::domain::contract::CHECK;
 use crate::domain::ending::{EndedBy, Ending, start_failure, storable};
 use crate::domain::grounds::Grounds;
@@ -25,6 +24,7 @@ use crate::domain::reason::{Reason, ReasonCode};
 use crate::domain::retry::Excuse;
 use crate::domain::run::Attempt;
 use crate::domain::status::Status;
+use crate::domain::stored_text;
 use crate::domain::transition::{Entity, Patch, Precondition, Principal};
 use crate::domain::words::shortened;
 use crate::domain::workflow::Place;

@@ -1,10 +1,10 @@
 //! Finds the tasks that are parked at a limit, and wakes them before their time.
 
-use crate::domain::compat::stored_text;
 use crate::domain::grounds::Grounds;
 use crate::domain::limit::{token, used};
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
+use crate::domain::stored_text;
 use crate::store::columns::JsonText;
 use crate::store::engine::AnyConn;
 use crate::store::prelude::*;

@@ -4,8 +4,8 @@ use std::collections::HashSet;
 use std::rc::Rc;
 
 use super::repository::Repository;
-use crate::domain::compat::stored_text::MERGE_SUBJECT;
 use crate::domain::merge::{Checked, Work, merged_branch};
+use crate::domain::stored_text::MERGE_SUBJECT;
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, TaskId, WorkId};
 use crate::worktree::Result;

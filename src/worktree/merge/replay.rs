@@ -2,8 +2,8 @@
 
 use super::ledger::{BASE, Entry, MERGE, Target, UNCHECKED, trailer};
 use super::repository::Repository;
-use crate::domain::compat::stored_text::MERGE_SUBJECT;
 use crate::domain::merge::{Work, merged_branch};
+use crate::domain::stored_text::MERGE_SUBJECT;
 use crate::domain::title::{TASK_TRAILER, TRAILER};
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::worktree::Result;

@@ -2,11 +2,11 @@
 
 use crate::actors::services::Services;
 use crate::client::merge::in_repository;
-use crate::domain::compat::stored_text::SPAWN_ERROR;
 use crate::domain::ending::EndedBy;
 use crate::domain::isolation::Isolation;
 use crate::domain::merge::{Candidate, MergeRequest, Neighbours, Verdict, Work};
 use crate::domain::settings::TaskSettings;
+use crate::domain::stored_text::SPAWN_ERROR;
 use crate::domain::words::short_id;
 use crate::domain::work::facts::Location;
 use crate::domain::work::ids::{CommitId, TaskId};

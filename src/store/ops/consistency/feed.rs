@@ -7,9 +7,9 @@ use diesel::sql_types::Text;
 
 use super::super::grouped;
 use crate::domain::consistency::Happened;
-use crate::store::compat::format1;
 use crate::store::engine::AnyConn;
 use crate::store::inspect::{Inspection, Verdict};
+use crate::store::old_formats::format1;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_events, schedule_runs};
 
