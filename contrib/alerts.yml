@@ -36,18 +36,11 @@ groups:
         annotations:
           summary: A task has waited for more than six hours
           description: "`leasehold` shows what it is waiting for."
-      # The store knows the tasks of all workers, also those that ended before the first scrape. Servers of earlier releases
-      # have only the counters.
+      # The store knows the tasks of all workers, also those that ended before the first scrape.
       - alert: LeaseholdTasksFail
         expr: >-
-          (
-            max by (job) (sum without (status) (leasehold_recently_ended_tasks{status=~"failed|timed_out"})) > 5
-            > 0.5 * max by (job) (sum without (status) (leasehold_recently_ended_tasks))
-          ) or (
-            sum by (job) (increase(leasehold_attempts_ended_total{status=~"failed|timed_out"}[1h])) > 5
-            > 0.5 * sum by (job) (increase(leasehold_attempts_ended_total{status=~"completed|failed|timed_out"}[1h]))
-            unless on (job) last_over_time(leasehold_recently_ended_tasks[1h])
-          )
+          max by (job) (sum without (status) (leasehold_recently_ended_tasks{status=~"failed|timed_out"})) > 5
+          > 0.5 * max by (job) (sum without (status) (leasehold_recently_ended_tasks))
         labels: { severity: warning }
         annotations:
           summary: More than half of the tasks of the last hour have failed

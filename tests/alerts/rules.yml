@@ -130,7 +130,7 @@ tests:
     alert_rule_test:
       - eval_time: 1m
         alertname: LeaseholdTasksFail
-        exp_alerts: &fail
+        exp_alerts:
           - exp_labels: { job: leasehold, severity: warning }
             exp_annotations:
               summary: More than half of the tasks of the last hour have failed
@@ -153,16 +153,6 @@ tests:
       - { series: 'leasehold_recently_ended_tasks{job="leasehold",instance="a",status="completed"}', values: 100x10 }
     alert_rule_test:
       - { eval_time: 10m, alertname: LeaseholdTasksFail }
-
-  - name: the counters alone show a burst, although each task was retried twice
-    interval: 1m
-    input_series:
-      - { series: 'leasehold_attempts_ended_total{job="leasehold",instance="a",status="failed"}', values: 0x4 50x70 }
-      - { series: 'leasehold_attempts_ended_total{job="leasehold",instance="a",status="retry_wait"}', values: 0x4 100x70 }
-    alert_rule_test:
-      - { eval_time: 4m, alertname: LeaseholdTasksFail }
-      - { eval_time: 5m, alertname: LeaseholdTasksFail, exp_alerts: *fail }
-      - { eval_time: 70m, alertname: LeaseholdTasksFail }
 
   - name: a late renewal, as Prometheus 2 and then 3 stores it
     interval: 1m
