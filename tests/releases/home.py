@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 
 ROOT = Path(__file__).resolve().parents[2]
 RECORDED = Path(__file__).resolve().with_name("recorded")
+BASELINE = RECORDED.with_name("baseline")
 ENGINES = ("sqlite", "postgres")
 PATIENCE = 120
 

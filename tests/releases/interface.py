@@ -1,4 +1,4 @@
-"""Asks a program for its interface, and compares that with a recorded one."""
+"""Asks a program for its interface, and compares that with the baseline."""
 
 import json
 import re
@@ -6,36 +6,48 @@ import urllib.request
 from collections.abc import Iterator
 from typing import Any
 
+from changelog import Difference
 from home import Home, until
 
-HIDDEN_VERBS = ["status", "man"]
+# The manual has it, but the help does not list it.
+UNLISTED_VERBS = ["man"]
 # Keywords that describe a schema and do not restrict it. Patterns cannot be compared.
 PROSE = {"description", "summary", "title", "examples", "info", "annotations", "pattern"}
+# Keywords whose entries are names that programs use.
+NAMING = {"paths", "tools", "parameters", "properties", "required", "enum", "const"}
+INPUTS = {"inputSchema", "requestBody", "parameters"}
+
+Tree = dict[str, "Tree"]
+
+
+def flags_in(text: str) -> set[str]:
+    flags = {flag for pair in re.findall(r"(?m)^ {2,6}(?:(-\w), )?(--[\w-]+)", text) for flag in pair}
+    return flags - {"", "-h", "--help", "--help-all"}
 
 
 def verbs(home: Home, *verb: str) -> Iterator[str]:
     """Yields one line for each verb and visible alias, with its flags."""
     text = home.run(*verb, "--help-all")
-    flags = {flag for pair in re.findall(r"(?m)^ {2,6}(?:(-\w), )?(--[\w-]+)", text) for flag in pair}
-    yield " ".join(["leasehold", *verb, *sorted(flags - {"", "-h", "--help", "--help-all"})])
+    yield " ".join(["leasehold", *verb, *sorted(flags_in(text))])
     commands = text.partition("\nCommands:\n")[2].partition("\n\n")[0]
     names = re.findall(r"(?m)^  ([\w-]+)", commands) + re.findall(r"\[alias(?:es)?:\s+(\w+)", commands)
-    for name in names + ([] if verb else HIDDEN_VERBS):
+    for name in names + ([] if verb else UNLISTED_VERBS):
         if name != "help":
             yield from verbs(home, *verb, name)
 
 
-def refused(home: Home, line: str) -> Iterator[str]:
+def refused(home: Home, line: str) -> Iterator[Difference]:
     """Yields the parts of such a line that the parser does not accept. A hidden alias counts."""
     words = line.split()
     verb = [word for word in words if not word.startswith("-")]
-    if home.execute(*verb, "--help").returncode:
-        yield " ".join(verb)
+    shown = home.execute(*verb, "--help-all")
+    if shown.returncode:
+        yield Difference([" ".join(verb[1:])], f"{' '.join(verb)} is gone")
         return
-    for flag in words[len(verb) :]:
+    for flag in sorted(set(words[len(verb) :]) - flags_in(shown.stdout)):
         error = home.execute(*verb, flag, "--help", "--help").stderr
         if re.search(rf"(unexpected argument '|no option ){flag}\b", error):
-            yield " ".join([*verb, flag])
+            yield Difference([flag], f"{' '.join(verb)} {flag} is gone")
 
 
 def field_names(value: Any, prefix: str = "") -> set[str]:
@@ -43,6 +55,15 @@ def field_names(value: Any, prefix: str = "") -> set[str]:
         return {name for item in value for name in field_names(item, prefix)}
     fields = value.items() if isinstance(value, dict) else ()
     return {name for key, item in fields for name in {prefix + key} | field_names(item, f"{prefix}{key}.")}
+
+
+def lost_fields(old: dict[str, list[str]], new: dict[str, list[str]]) -> Iterator[Difference]:
+    for output, fields in old.items():
+        lost = set(fields) - set(new.get(output, []))
+        for field in sorted(lost):
+            parent, _, name = field.rpartition(".")
+            if parent not in lost:
+                yield Difference([name], f"{output} has lost {field}")
 
 
 def documents(home: Home) -> dict[str, Any]:
@@ -113,21 +134,43 @@ def resolved(value: Any, root: Any = None, open_references: tuple[str, ...] = ()
     return result
 
 
-def breaks(old: Any, new: Any, path: str = "") -> Iterator[str]:
+def tree_of(value: Any, tree: Tree, keyword: str = "") -> Tree:
+    """Adds a schema to a tree of strings. The items of a list share one node, so their order does not matter."""
+    if isinstance(value, list):
+        for item in value:
+            is_named = keyword in ("tools", "parameters")
+            tree_of(item, tree.setdefault(item["name"], {}) if is_named else tree)
+    elif isinstance(value, dict):
+        for key, item in value.items():
+            if keyword == "properties":
+                tree_of(item, tree.setdefault(key, {}))
+            elif key not in PROSE and (key, item) != ("required", False):
+                tree_of(item, tree.setdefault(key, {}), key)
+    else:
+        tree.setdefault(str(value), {})
+    return tree
+
+
+def lost_nodes(old: Tree, new: Tree, path: tuple[str, ...], name: str) -> Iterator[Difference]:
+    where, is_input = ".".join(path), bool(INPUTS & set(path))
+    if path[-1] == "parameters":
+        added = [key for key in new.keys() - old.keys() if "required" in new[key]]
+        yield from (Difference([key], f"{where} now requires {key}") for key in added)
+    if is_input:
+        for key in new.get("required", {}).keys() - old.get("required", {}).keys():
+            # A parameter has `required: true`, and an object lists its required fields.
+            required = name if key == "True" else key
+            yield Difference([required], f"{where} now requires {required}")
+    for key, below in old.items():
+        own = key if path[-1] in NAMING else name
+        if key == "required" and is_input:
+            continue
+        if key in new or key in NAMING:
+            yield from lost_nodes(below, new.get(key, {}), (*path, key), own)
+        else:
+            yield Difference([own], f"{where} has lost {key}")
+
+
+def schema_differences(file: str, old: Any, new: Any) -> Iterator[Difference]:
     """Yields everything that `new` has lost or changed, and each input that has become required."""
-    if isinstance(old, dict) and isinstance(new, dict):
-        ignored = set() if path.endswith(".properties") else set(PROSE)
-        if ignored and re.search("inputSchema|requestBody|parameters", path):
-            ignored.add("required")
-            if new.get("required") and any(breaks(new["required"], old.get("required"))):
-                yield f"{path} requires more"
-        for key in sorted(old.keys() - ignored):
-            yield from (
-                breaks(old[key], new[key], f"{path}.{key}") if key in new else [f"{path}.{key} is gone"]
-            )
-    elif isinstance(old, list) and isinstance(new, list):
-        for item in old:
-            if all(any(breaks(item, candidate, path)) for candidate in new):
-                yield f"{path} has lost {str(item)[:80]}"
-    elif old != new:
-        yield f"{path} has changed"
+    return lost_nodes(tree_of(resolved(old), {}), tree_of(resolved(new), {}), (file,), file)

@@ -1,4 +1,4 @@
-"""Runs scripts against any release, keeps what they get, and compares that between releases."""
+"""Runs scripts, keeps what they get, and compares that with the baseline."""
 
 import getpass
 import json
@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from changelog import Difference
 from home import PATIENCE, ROOT, Home
 
 # Fields with sentences for people, which may be reworded.
@@ -39,10 +40,17 @@ cat {recording}
 """
 
 
+def names_in(script: str) -> list[str]:
+    """The options that a shell script gives to leasehold, or else its verbs."""
+    calls = re.findall(r"leasehold (\w+)(.*?)(?= -- |[;|\n]|$)", script)
+    options = {option for _, words in calls for option in re.findall(r"(?<= )--[a-z-]+", words)}
+    return sorted(options - {"--json"} or {verb for verb, _ in calls})
+
+
 class Session(Home):
     """A home in which each step of a script is kept under its name. Tasks run `probe`, which notes what it was given."""
 
-    def __init__(self, program: str | Path, python: str | Path) -> None:
+    def __init__(self, program: str | Path) -> None:
         super().__init__(program)
         self.steps: dict[str, Any] = {}
         self.job = self.path / "job"
@@ -55,15 +63,16 @@ class Session(Home):
             file.chmod(0o755)
         self.env |= {
             "LEASEHOLD_ALLOW_COMMANDS": "probe,sh,claude",
-            "PYTHONPATH": str(python),
+            "PYTHONPATH": str(ROOT / "python"),
             "PYTHONDONTWRITEBYTECODE": "1",
             "LANG": "C.UTF-8",
             "TZ": "UTC",
         }
 
-    def keep(self, step: str, value: Any) -> None:
-        assert step not in self.steps, step
-        self.steps[step] = self.stable(value)
+    def keep(self, step: str, names: list[str], value: Any) -> None:
+        """`names` are the parts of the interface that the step uses."""
+        assert names and step not in self.steps, step
+        self.steps[step] = {"names": names, "got": self.stable(value)}
 
     def shell(self, script: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
@@ -83,21 +92,25 @@ class Session(Home):
 
     def exits(self, step: str, script: str) -> None:
         """Keeps the exit code."""
-        self.keep(step, {"exit": self.shell(script).returncode})
+        self.keep(step, names_in(script), {"exit": self.shell(script).returncode})
 
-    def prints(self, step: str, script: str) -> None:
+    def prints(self, step: str, script: str, names: list[str] | None = None) -> None:
         """Keeps the exit code and the standard output, which is JSON or other data."""
         done = self.shell(script)
         try:
-            self.keep(step, {"exit": done.returncode, "json": json.loads(done.stdout)})
+            output = {"json": json.loads(done.stdout)}
         except ValueError:
-            self.keep(step, {"exit": done.returncode, "out": done.stdout.splitlines()})
+            output = {"out": done.stdout.splitlines()}
+        self.keep(step, names or names_in(script), {"exit": done.returncode, **output})
 
-    def runs(self, step: str, script: str) -> None:
+    def runs(self, step: str, script: str, names: list[str] | None = None) -> None:
         """Keeps the exit code and what the tasks receive."""
         code = self.shell(script).returncode
+        self.work()
+        self.keep(step, names or names_in(script), {"exit": code, "tasks": self.received()})
+
+    def work(self) -> None:
         self.prepare("WORKER_ONLY=1 leasehold worker --until-empty --concurrency 1 --tick 1s --log error")
-        self.keep(step, {"exit": code, "tasks": self.received()})
 
     def received(self) -> list[Any]:
         """What the probes have received since the last call. The environment is that of the script, plus and minus `env`."""
@@ -135,16 +148,23 @@ class Session(Home):
         return value
 
 
-def differences(old: Any, new: Any, path: str) -> Iterator[tuple[str, Any, Any]]:
-    """Yields the path and both values of each difference. JSON may gain fields, and a task variables of ours."""
+def changes(old: Any, new: Any, path: str, names: list[str]) -> Iterator[Difference]:
+    """JSON may gain fields, and a task variables of ours. A field or a variable is named itself, and all else by its step."""
     if isinstance(old, dict) and isinstance(new, dict):
-        is_received = re.search(r"\.tasks\.\d+\.env$", path)
-        added = {name for name in new if is_received and not name.startswith("LEASEHOLD_")}
-        unset = {name for name in old if is_received and name.startswith("LEASEHOLD_") and old[name] is None}
+        is_environment = bool(re.search(r"\.tasks\.\d+\.env$", path))
+        has_own_names = is_environment or re.search(r"\.(json|ended|result)\b", path)
+        added = {name for name in new if is_environment and not name.startswith("LEASEHOLD_")}
+        unset = {name for name in old if is_environment and name.startswith("LEASEHOLD_") and old[name] is None}
         for name in sorted(old.keys() - unset | added):
-            yield from differences(old.get(name, "<absent>"), new.get(name, "<absent>"), f"{path}.{name}")
+            values = old.get(name, "<absent>"), new.get(name, "<absent>")
+            yield from changes(*values, f"{path}.{name}", [name] if has_own_names else names)
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for index, pair in enumerate(zip(old, new, strict=True)):
-            yield from differences(*pair, f"{path}.{index}")
+            yield from changes(*pair, f"{path}.{index}", names)
     elif (type(old) is bool, old) != (type(new) is bool, new):
-        yield path, old, new
+        yield Difference(names, f"{path} was {json.dumps(old):.200}, and is {json.dumps(new):.200}")
+
+
+def step_differences(old: dict[str, Any], new: dict[str, Any]) -> Iterator[Difference]:
+    for step, kept in old.items():
+        yield from changes(kept["got"], new.get(step, {}).get("got", "<absent>"), step, kept["names"])

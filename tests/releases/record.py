@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Records the stores, interface and examples of a release, which CI then holds all later ones to."""
+"""Records the checked-out release: its stores, which every later one must open, and its interface as the new baseline."""
 
 import argparse
 import hashlib
@@ -14,11 +14,12 @@ from pathlib import Path
 from typing import Any
 
 import interface
+import manual
 import rust_api
 import scripts
-from home import ENGINES, RECORDED, ROOT, Home, until
+from home import BASELINE, ENGINES, RECORDED, ROOT, Home, until
 
-BEHAVIOUR = RECORDED.with_name("behaviour")
+MIGRATIONS = RECORDED.with_name("migrations.json")
 # The fields of `show --json` that later releases must still read, by task or batch.
 SHOWN = {
     "typo": ["branch"],
@@ -156,11 +157,11 @@ def queue_list(home: Home) -> dict[str, str]:
     return {name: home.json("show", name)["id"] for name in ("todo.1", "todo.2", "todo.3")}
 
 
-def save_repository(home: Home, directory: Path) -> None:
-    """Saves the commits and references of `site`, and its reflogs, which have the results of checks."""
-    export = home.execute("git", "-C", "site", "fast-export", "--all")
+def save_repository(home: Home, name: str, directory: Path) -> None:
+    """Saves the commits and references of a repository, and its reflogs, which have the results of checks."""
+    export = home.execute("git", "-C", name, "fast-export", "--all")
     export.check_returncode()
-    logs = shutil.copytree(home.path / "site/.git/logs", directory / f"{home.engine}-site/logs")
+    logs = shutil.copytree(home.path / name / ".git/logs", directory / f"{home.engine}-{name}/logs")
     Path(logs).with_name("commits").write_text(export.stdout)
     for file in filter(Path.is_file, Path(logs).rglob("*")):
         file.write_text(anonymous(home, file.read_text()))
@@ -207,96 +208,68 @@ def save_store(home: Home, directory: Path) -> None:
     (directory / f"{home.engine}.sql").write_text(anonymous(home, dump))
 
 
-def checksums(source: Path) -> dict[str, str]:
-    files = sorted(source.glob("migrations/**/*.sql"))
-    return {str(file.relative_to(source)): hashlib.sha256(file.read_bytes()).hexdigest() for file in files}
-
-
-def save_sources(source: Path, directory: Path) -> None:
-    """Saves the checksums of the migrations, and the examples that no earlier recording has."""
-    write_json(directory / "migrations.json", checksums(source))
-    examples = {file.name: file.read_text() for file in source.glob("examples/*.rs")}
-    for page in source.glob("docs/**/*.md"):
-        blocks = re.finditer(r"(?ms)^```(rust|python)\S*\n(.*?)^```\n", page.read_text())
-        for number, block in enumerate(blocks, 1):
-            suffix, text = ("md", block[0]) if block[1] == "rust" else ("py", block[2])
-            examples[f"{page.stem}_{number}.{suffix}"] = text
-    known = {file.read_text() for file in RECORDED.glob("*/examples/*")}
-    for name, text in examples.items():
-        if text not in known:
-            (directory / "examples").mkdir(exist_ok=True)
-            (directory / "examples" / name).write_text(text)
+def checksums() -> dict[str, str]:
+    files = sorted(ROOT.glob("migrations/**/*.sql"))
+    return {str(file.relative_to(ROOT)): hashlib.sha256(file.read_bytes()).hexdigest() for file in files}
 
 
 def write_json(file: Path, value: Any) -> None:
     file.write_text(json.dumps(value, indent=1) + "\n")
 
 
-def record(program: str | Path, directory: Path) -> None:
+def record_stores(program: str | Path, directory: Path) -> None:
     expected = {}
     for engine in ENGINES:
         with Home(program, engine) as home:
             expected[engine] = fill_store(home)
             save_store(home, directory)
-            save_repository(home, directory)
+            for name in ("site", "shop"):
+                save_repository(home, name, directory)
     write_json(directory / "expected.json", expected)
+
+
+def record_interface(program: str | Path, directory: Path) -> None:
     with Home(program) as home:
+        (directory / "version").write_text(home.run("--version").split()[1] + "\n")
         (directory / "interface.txt").write_text("\n".join(interface.verbs(home)) + "\n")
         for name, document in interface.documents(home).items():
             write_json(directory / name, document)
-    save_sources(ROOT, directory)
-
-
-def version_of(source: Path) -> str:
-    [version] = re.findall(r'(?m)^version = "(.*)"', (source / "Cargo.toml").read_text())
-    return version
-
-
-def record_behaviour(program: str | Path, source: Path) -> None:
-    """Adds the steps that the recording of this version lacks. Those that an earlier release shares are left out."""
-    version, earlier = version_of(source), {}
-    file = BEHAVIOUR / f"{version}.json"
-    for other in sorted(BEHAVIOUR.glob("*.json"), key=lambda it: scripts.numbers(it.stem)):
-        if scripts.numbers(other.stem) < scripts.numbers(version):
-            earlier |= json.loads(other.read_text())
-    steps = scripts.observe(program, source / "python", version)
-    steps = {step: value for step, value in steps.items() if earlier.get(step) != value}
-    steps |= json.loads(file.read_text()) if file.exists() else {}
-    lines = [f"{json.dumps(step)}: {json.dumps(value, ensure_ascii=False)}" for step, value in steps.items()]
-    file.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+    steps = scripts.observe(program).items()
+    lines = [f"{json.dumps(step)}: {json.dumps(value, ensure_ascii=False)}" for step, value in steps]
+    (directory / "behaviour.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
+    (directory / "examples").mkdir()
+    for name, text in manual.examples().items():
+        (directory / "examples" / name).write_text(text)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    what = parser.add_mutually_exclusive_group(required=True)
-    what.add_argument("name", nargs="?", help="the version or commit of the checked-out release")
-    what.add_argument(
-        "--behaviour",
-        nargs=2,
-        type=Path,
-        metavar=("PROGRAM", "SOURCE"),
-        help="record only what the scripts get from this program, which was built from this directory",
-    )
+    parser.add_argument("name", help="its version, or its commit")
+    parser.add_argument("--stores-only", action="store_true", help="for a new store format between two releases")
     arguments = parser.parse_args()
-    if arguments.behaviour:
-        record_behaviour(*(path.resolve() for path in arguments.behaviour))
-        return
     directory = RECORDED / arguments.name
     if directory.exists():
-        parser.error(f"{directory} exists, and a recording never changes; choose another name")
+        parser.error(f"{directory} exists, and a recorded store never changes; choose another name")
     if "TEST_DATABASE_URL" not in os.environ:
         parser.error("set TEST_DATABASE_URL to a PostgreSQL server on which you may create databases")
-    if not (program := os.environ.get("LEASEHOLD")):
-        subprocess.check_call(["cargo", "build", "--locked"], cwd=ROOT)
-        program = str(ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "debug/leasehold")
+    # A new baseline would hide a difference that has no upgrade step.
+    if not arguments.stores_only and subprocess.call([ROOT / ".ci/releases"]):
+        parser.exit(1, "nothing was recorded, since .ci/releases fails\n")
+    subprocess.check_call(["cargo", "build", "--locked"], cwd=ROOT)
+    program = ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "debug/leasehold"
     with tempfile.TemporaryDirectory() as draft:
-        record(program, Path(draft))
-        Path(draft, "api.rs").write_text(rust_api.generate(rust_api.describe(ROOT)))
-        shutil.copytree(draft, directory)
-    record_behaviour(program, ROOT)
-    # The copy has the mode of the temporary directory.
-    directory.chmod(0o755)
-    print(f"Recorded {directory.relative_to(ROOT)}; commit it.")
+        stores, baseline = Path(draft, "stores"), Path(draft, "baseline")
+        stores.mkdir()
+        record_stores(program, stores)
+        if not arguments.stores_only:
+            baseline.mkdir()
+            record_interface(program, baseline)
+            (baseline / "api.rs").write_text(rust_api.generate(rust_api.describe(ROOT)))
+            shutil.rmtree(BASELINE)
+            shutil.move(baseline, BASELINE)
+        shutil.move(stores, directory)
+    write_json(MIGRATIONS, checksums() | json.loads(MIGRATIONS.read_text()))
+    print(f"Recorded {arguments.name}; commit tests/releases.")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """What users' scripts do through each interface.
 
-Add steps at the end of a script, or add a script. Never change a step, since recordings hold what it got.
+Add steps at the end of a script, or add a script. The next recording adds them to the baseline, which holds what
+each existing step got.
 """
 
 import contextlib
@@ -20,34 +21,30 @@ from interface import http_json
 from observe import Session
 
 Script = Callable[[Session], None]
-SCRIPTS: list[tuple[Script, str]] = []
+SCRIPTS: list[Script] = []
 CLIENT_ENV = "--client-env A --client-env EXIT"
 REPOSITORY = """git init -qb main; git config user.name t; git config user.email t@example.com
     echo teh >README; git add .; git commit -qm First"""
 
 
-def script(since: str = "0.2.0") -> Callable[[Script], None]:
-    return lambda function: SCRIPTS.append((function, since))
+def script(function: Script) -> Script:
+    SCRIPTS.append(function)
+    return function
 
 
-def numbers(version: str) -> list[int]:
-    return [int(part) for part in version.split(".")]
-
-
-def observe(program: str | Path, python: str | Path, version: str) -> dict[str, Any]:
-    """Runs the scripts that this version can run. `python` is the directory with its Python module."""
+def observe(program: str | Path) -> dict[str, Any]:
+    """Runs all scripts, and returns their steps by name."""
 
     def run(function: Script) -> dict[str, Any]:
-        with Session(program, python) as session:
+        with Session(program) as session:
             function(session)
             return {f"{function.__name__}/{step}": value for step, value in session.steps.items()}
 
     with ThreadPoolExecutor(3) as pool:
-        known = [function for function, since in SCRIPTS if numbers(since) <= numbers(version)]
-        return {step: value for steps in pool.map(run, known) for step, value in steps.items()}
+        return {step: value for steps in pool.map(run, SCRIPTS) for step, value in steps.items()}
 
 
-@script()
+@script
 def tasks(it: Session) -> None:
     it.runs("arguments", """leasehold add -n plain -- probe 'a b' '' '$HOME' '{x}' -n '*' é""")
     it.runs("line", """OWN=1 leasehold add 'probe "$OWN" $(echo a b) "c d" | cat'""")
@@ -79,7 +76,7 @@ def tasks(it: Session) -> None:
     it.prints("schedules", "leasehold schedule list --json")
 
 
-@script()
+@script
 def exit_codes(it: Session) -> None:
     ends = {
         "ok": "-- true",
@@ -93,7 +90,7 @@ def exit_codes(it: Session) -> None:
     }
     it.prepare("\n".join(f"leasehold add -n {name} {words}" for name, words in ends.items()))
     it.prepare("leasehold add -n cancelled -- true; leasehold cancel cancelled")
-    it.runs("work", "true")
+    it.work()
     for name in (*ends, "cancelled"):
         it.exits(f"wait-{name}", f"leasehold wait {name}")
     for name in ("signal", "timeout", "check", "dependency", "leftover"):
@@ -120,7 +117,7 @@ def exit_codes(it: Session) -> None:
     it.prints("prune", "leasehold prune --keep-failed >&2; leasehold list --json | grep -o '\"name\":[^,]*'")
 
 
-@script()
+@script
 def retries(it: Session) -> None:
     def retried(step: str, add: str, retry: str) -> None:
         it.prepare(f"{add} -n {step} -- probe; leasehold cancel {step}")
@@ -135,11 +132,11 @@ def retries(it: Session) -> None:
     retried("harmless", "leasehold add --env OMP_NUM_THREADS=1", "leasehold retry")
     retried("snapshot", "COLOUR=old MY_KEY=old leasehold add", "COLOUR=new MY_KEY=new leasehold retry")
     it.prepare("leasehold add -n sweep --each n=1,2 --env 'N={n}' 'test {n} = 1 || test -e fixed && probe'")
-    it.runs("batch", "true")
+    it.runs("batch", "true", ["--each"])
     it.runs("batch-again", "touch fixed; leasehold retry sweep")
 
 
-@script()
+@script
 def batches(it: Session) -> None:
     it.prepare(r"""
         printf 'all:\n\t@probe $(CFLAGS)\n' >Makefile
@@ -176,7 +173,7 @@ def batches(it: Session) -> None:
     it.exits("wait-failure", "leasehold wait failure")
 
 
-@script()
+@script
 def agents(it: Session) -> None:
     it.prepare(REPOSITORY)
     it.runs("read", "leasehold agent claude -n ask --access read --model opus 'What is {this}?'")
@@ -187,11 +184,11 @@ def agents(it: Session) -> None:
     it.prints("show", "leasehold show write --json")
     it.prints("diff", "leasehold diff typo")
     it.prints("diff-json", "leasehold diff write --json")
-    it.prints("branches", "git branch --format '%(refname:short)'; git show leasehold/typo:README")
-    it.prints("checkout", "git status --porcelain")
+    it.prints("branches", "git branch --format '%(refname:short)'; git show leasehold/typo:README", ["--worktree"])
+    it.prints("checkout", "git status --porcelain", ["--worktree"])
 
 
-@script("0.5.0")
+@script
 def merges_and_results(it: Session) -> None:
     it.prepare(REPOSITORY)
     it.runs("merge", "leasehold add -n typo --merge --check 'probe check' 'echo the >README'")
@@ -199,14 +196,14 @@ def merges_and_results(it: Session) -> None:
     for name in ("typo", "other"):
         it.exits(f"wait-{name}", f"leasehold wait {name}")
         it.prints(f"show-{name}", f"leasehold show {name} --json")
-    it.prints("merged", "git show leasehold-merged/main:README")
+    it.prints("merged", "git show leasehold-merged/main:README", ["--merge"])
     it.runs("discard", "leasehold discard other")
     it.runs("formats", "leasehold add --each f=data/a.csv --each n=7 -- probe {f.stem} {n:03d}")
     it.runs("sweep", """leasehold add -n sweep --each n=1..3 'echo "{\\"acc\\": 0.{n}}"'""")
     it.prints("results", "leasehold list sweep --results --sort=-acc --csv | cut -d, -f1-2")
 
 
-@script("0.7.0")
+@script
 def metrics(it: Session) -> None:
     it.prepare("""echo 'echo "{\\"loss\\": 0.2}"; [ $1 = 3 ] && echo diverged || echo final: 0.5$1' >train.sh""")
     it.runs("sweep", r"leasehold add -n sweep --each lr=1..3 --metric 'loss=final: (\S+)' -- sh train.sh {lr}")
@@ -219,7 +216,7 @@ def count_attempts(it: Session, step: str, options: str) -> None:
     it.prepare(f"leasehold agent claude -n {step} --backoff 1ms {options} 'Make the tests pass'")
     it.prepare("leasehold worker --until-empty --tick 1s --log error")
     task = json.loads(it.shell(f"leasehold show {step} --json").stdout)
-    it.keep(step, {"status": task["status"], "attempts": len(it.received())})
+    it.keep(step, ["--check"], {"status": task["status"], "attempts": len(it.received())})
 
 
 def prepare_goal(it: Session) -> None:
@@ -228,13 +225,13 @@ def prepare_goal(it: Session) -> None:
         {REPOSITORY}""")
 
 
-@script("0.7.0")
+@script
 def goal_check(it: Session) -> None:
     prepare_goal(it)
     count_attempts(it, "progress", "--check 'sh goal.sh'")
 
 
-@script("0.9.0")
+@script
 def red_base(it: Session) -> None:
     prepare_goal(it)
     count_attempts(it, "no-progress", """--check 'echo "failed in $PWD at $(date)"; false'""")
@@ -242,21 +239,22 @@ def red_base(it: Session) -> None:
     count_attempts(it, "project", "")
 
 
-@script("0.10.0")
+@script
 def lists(it: Session) -> None:
     it.prepare(f"sed -i '2i echo item >>done' ~/bin/claude; {REPOSITORY}")
     it.prepare(r"printf '1. [ ] First\n2. [ ] Second\n3. [ ] Third\n' >TODO.md")
     it.exits("queue", "leasehold todo --agent claude --check true --prove --hold")
     it.exits("withdraw", "sed -i '$d' TODO.md; leasehold todo")
     it.exits("wait", "leasehold resume todo; leasehold wait todo.2")
-    it.prints("merged", "git show leasehold-merged/main:done")
+    it.prints("merged", "git show leasehold-merged/main:done", ["todo"])
     for name in ("todo.2", "todo.3"):
         work = json.loads(it.shell(f"leasehold show {name} --json").stdout)["work"]
-        it.keep(name, {"state": [work["state"], work["reason"]], "evidence": work["evidence"]})
+        fields = {"state": [work["state"], work["reason"]], "evidence": work["evidence"]}
+        it.keep(name, ["work"], {"json": fields})
     it.prepare("leasehold stop")
 
 
-@script("0.11.0")
+@script
 def grown_sweeps(it: Session) -> None:
     it.prepare(REPOSITORY)
     add = """leasehold add -n sweep --append --by-value --each lr=%s 'echo "{\\"acc\\": {lr}}"'"""
@@ -267,7 +265,7 @@ def grown_sweeps(it: Session) -> None:
     it.prints("where", "leasehold list sweep --results --where 'acc>0.25' --csv | cut -d, -f1-2")
 
 
-@script("0.7.0")
+@script
 def rows_of_lionagi(it: Session) -> None:
     it.prepare("leasehold limit set db 1")
     with contextlib.closing(sqlite3.connect(it.path / "queue.db")) as store, store:
@@ -275,11 +273,11 @@ def rows_of_lionagi(it: Session) -> None:
             INSERT INTO schedule_runs (id, trigger_context, action_kind, action_args, status, chain_depth,
                 fired_at, created_at, queued_at, required_capabilities, execution_target)
             VALUES ('canvas', '{}', 'workflow', '{"nodes": []}', 'queued', 0, 1, 1, 1, '[]', 'host')""")
-    it.runs("work", "true")
-    it.keep("workflow", it.json("show", "canvas")["status"])
+    it.work()
+    it.keep("workflow", ["workflow"], it.json("show", "canvas")["status"])
 
 
-@script()
+@script
 def http(it: Session) -> None:
     it.prepare(REPOSITORY)
     options = f"--concurrency 1 --drain 0 --client-agents claude --client-access edit {CLIENT_ENV}"
@@ -299,7 +297,7 @@ def http(it: Session) -> None:
     def runs(step: str, task: dict[str, Any]) -> None:
         status = call("POST /tasks", {"name": step, **task}).get("status")
         ended = None if status else call(f"GET /tasks/{step}?wait=50")
-        it.keep(step, {"status": status, "ended": ended, "tasks": it.received()})
+        it.keep(step, ["POST /tasks"], {"status": status, "ended": ended, "tasks": it.received()})
 
     runs("list", {"command": ["probe", "a b"], "cwd": str(it.job), "env": {"A": "1"}, "stdin": "in"})
     runs("line", {"command": "probe $A b", "env": {"A": "1 2", "EXIT": "3"}, "timeout": "1m"})
@@ -307,7 +305,7 @@ def http(it: Session) -> None:
     runs("agent-without-directory", {"agent": "claude", "prompt": "Look"})
     call("POST /batches", {"name": "b", "command": ["probe", "{n}"], "each": {"n": [1, "x y"]}})
     until(lambda: call("GET /batches/b?wait=50")["json"]["ended_at"])
-    it.keep("batch", {**call("GET /batches/b"), "tasks": it.received()})
+    it.keep("batch", ["POST /batches"], {**call("GET /batches/b"), "tasks": it.received()})
     for step, line, body in (
         ("delayed", "POST /tasks", {"name": "later", "command": ["probe"], "after": "1h", "key": "k"}),
         ("taken-key", "POST /tasks", {"command": ["probe", "other"], "key": "k"}),
@@ -325,11 +323,12 @@ def http(it: Session) -> None:
         ("not-allowed", "POST /tasks", {"command": ["rm"]}),
         ("variable-not-allowed", "POST /tasks", {"command": ["probe"], "env": {"LD_PRELOAD": "x"}}),
     ):
-        it.keep(step, call(line, body))
-    it.keep("wrong-token", call("GET /tasks", token="wrong"))
+        route = re.sub(r"(?<=/tasks/)\w+", "{task}", line.partition("?")[0]).replace("/db", "/{limit}")
+        it.keep(step, [route], call(line, body))
+    it.keep("wrong-token", ["Authorization"], call("GET /tasks", token="wrong"))
 
 
-@script()
+@script
 def mcp(it: Session) -> None:
     it.spawn("leasehold", "worker", "--concurrency", "1", "--drain", "0")
     server = it.spawn("sh", "-c", f"cd job; exec leasehold mcp {CLIENT_ENV}")
@@ -363,7 +362,7 @@ def mcp(it: Session) -> None:
         answer = ask("tools/call", {"name": tool, "arguments": arguments})
         answer.get("error", {}).pop("message", None)
         if step:
-            it.keep(step, {**answer, "tasks": it.received()})
+            it.keep(step, [tool], {**answer, "tasks": it.received()})
     it.prints("stored", "leasehold show a --json")
 
 
@@ -383,16 +382,16 @@ with {opening} as queue:
         input()
 """
     child = it.spawn("sh", "-c", 'cd job; exec "$0" -c "$1"', sys.executable, program)
-    for _ in steps:
+    for code in steps.values():
         line = child.stdout.readline()
         assert line, it.read("log")
         step, result = json.loads(line)
-        it.keep(step, {**result, "tasks": it.received()})
+        it.keep(step, re.findall(r"queue\.(\w+)", code), {**result, "tasks": it.received()})
         print(file=child.stdin, flush=True)
     assert child.wait() == 0, it.read("log")
 
 
-@script()
+@script
 def python(it: Session) -> None:
     steps = {
         "submit": "queue.wait(queue.submit(['probe', 'a b'], name='a', env={'A': '1'}, cwd=os.getcwd()))",
@@ -409,7 +408,7 @@ def python(it: Session) -> None:
     python_program(it, "leasehold.worker('--concurrency=1', '--client-env=A')", steps)
 
 
-@script("0.3.0")
+@script
 def python_local(it: Session) -> None:
     it.callback(it.execute, "leasehold", "stop", "--now")
     steps = {
@@ -420,7 +419,7 @@ def python_local(it: Session) -> None:
     python_program(it, "contextlib.nullcontext(leasehold.local())", steps)
 
 
-@script("0.7.0")
+@script
 def python_rows(it: Session) -> None:
     submit = "queue.submit_batch(['probe', '{{lr}}'], each=csv.DictReader({}))['counts']['total']"
     steps = {

@@ -1,10 +1,11 @@
-"""A laptop and a box work together if one of them has an earlier release. `.ci/upgrades` runs this."""
+"""A laptop and a box work together if one of them has release 0.11.0. `.ci/upgrades` runs this."""
 
+import json
 import re
-from pathlib import Path
 
-from pair import BOX, LAPTOP
+from pair import BOX, LAPTOP, PROGRAM, team
 from support import (
+    CLAUDE,
     HOLD,
     MERGED,
     Process,
@@ -16,9 +17,20 @@ from support import (
     leasehold,
     output,
     release,
-    tip,
+    show,
+    tasks,
     work,
 )
+
+
+def noted(name):
+    """A line that waits for `release`, and notes each start and end in a file on the box."""
+    return f"echo start >>~/{name}; {HOLD}; echo end >>~/{name}"
+
+
+def running_worker():
+    [worker] = [it for it in json.loads(leasehold("workers", "--json").stdout) if not it["left_at"]]
+    return worker
 
 
 class Story:
@@ -58,15 +70,43 @@ class EarlierLaptopTest(Story, RemoteTest):
 class EarlierBoxTest(Story, RemoteTest):
     earlier_on = BOX
 
-    def test_new_commands_name_the_upgrade_and_work_after_it(self):
-        work("one", "touch one", "--merge")
-        LAPTOP.run("git clone -q . ~/second")
-        adopt = "cd ~/second && leasehold init --remote box --trust --no-try --adopt"
-        self.assertIn("--install", leasehold("fetch", code=2).stderr)
-        self.assertIn("--install", LAPTOP.run(adopt, code=1).stderr)
+    def test_running_tasks_and_open_results_survive_its_upgrade(self):
+        BOX.write(".local/bin/claude", CLAUDE, 0o755)
+        # A copy, as `init --install` leaves it.
+        BOX.run(f"leasehold stop && cp --remove-destination {PROGRAM} .local/bin")
+        BOX.run("leasehold start --concurrency 8")
+        work("merged", "touch merged", "--merge")
+        work("wanted", "touch wanted")
+        work("unwanted", "touch unwanted")
+        work("merging", "touch merging", "--check", f"! rm ~/once || {{ {noted('merge')}; }}")
+        leasehold("agent", "claude", "--wait", "--name", "asked", "do: echo one >answer")
+        results = ("merged", "wanted", "unwanted", "merging", "asked")
+        diffs = {name: leasehold("diff", name).stdout for name in results}
+        BOX.write("once", "")
+        leasehold("merge", "merging")
+        leasehold("add", "--name", "command", noted("command"))
+        leasehold("add", "--name", "rows", "--each", "n=1,2", "--max-parallel", "1", noted("row{n}"))
+        leasehold("agent", "claude", "--name", "working", f"do: echo before >work; {noted('agent')}; echo after >>work")
+        holds = ["merge", "command", "row1", "agent"]
+        team.until(lambda: all((BOX.home / name).exists() for name in holds))
+        before = {task["id"]: task["status"] for task in tasks()}
+        old = running_worker()
 
-        BOX.run("leasehold stop")
-        BOX.write(".local/bin/leasehold", Path(self.binary).read_bytes(), 0o755)
-        LAPTOP.run(f"{adopt} && leasehold report")
-        self.assertEqual(LAPTOP.output(f"git -C ~/second rev-parse {MERGED}"), tip(MERGED))
-        work("two", "touch two", "--merge")
+        leasehold("init", "--remote", "box", "--install", "--no-try")
+        new = running_worker()
+        self.assertNotEqual(new["worker_id"], old["worker_id"])
+        self.assertEqual(f"leasehold {new['version']}", LAPTOP.output("leasehold --version"))
+        self.assertEqual({task["id"]: task["status"] for task in tasks()}, before)
+        self.assertEqual({name: leasehold("diff", name).stdout for name in results}, diffs)
+        release()
+        leasehold("wait", "command", "rows", "working", "merging")
+        self.assertEqual({show(task)["lease_attempts"] for task in before}, {1})
+        for name in (*holds, "row2"):
+            self.assertEqual((BOX.home / name).read_text(), "start\nend\n", name)
+
+        leasehold("reply", "--wait", "asked", "--name", "again", "do: echo two >>answer")
+        leasehold("merge", "--wait", "wanted", "working", "again")
+        leasehold("discard", "--wait", "unwanted", "merged")
+        self.assertEqual(git("diff", "--name-only", "main", MERGED).split(), ["answer", "merging", "wanted", "work"])
+        self.assertEqual(git("show", f"{MERGED}:answer", f"{MERGED}:work").split(), ["one", "two", "before", "after"])
+        self.assertEqual(git("branch", "--list", "leasehold/unwanted"), "")
