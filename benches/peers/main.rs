@@ -1,6 +1,6 @@
 //! Compares leasehold with `xargs`, each installed peer and an earlier release. Runs them in turn and prints the medians.
 //!
-//! `cargo bench --bench peers -- run baseline start bulk growth turns idle unfit` chooses parts. These variables add contestants:
+//! `cargo bench --bench peers -- run baseline calls start bulk growth turns idle unfit` chooses parts. These variables add contestants:
 //!
 //! | variable | contestant |
 //! |---|---|
@@ -10,6 +10,7 @@
 //! | `PEER` | `NAME=COMMAND`. The command gets a number of tasks, runs them 8 at once and prints `seconds=S` |
 //! | `GRAPHILE_WORKER` | a directory in which `npm install graphile-worker` was run |
 
+mod calls;
 mod floor;
 mod growth;
 mod home;
@@ -90,9 +91,10 @@ fn main() -> Measured<()> {
         measures: std::env::args().any(|word| word == "--bench"),
     };
     type Part = fn(&Setup) -> Measured<()>;
-    let parts: [(&str, Part); 8] = [
+    let parts: [(&str, Part); 9] = [
         ("run", throughput::run),
         ("baseline", throughput::beside_baseline),
+        ("calls", calls::of_a_task),
         ("start", latency::start),
         ("bulk", throughput::bulk),
         ("growth", growth::all),
