@@ -151,7 +151,7 @@ with_agents() { # DIRECTORY_OF_LEASEHOLD COMMAND...
 
 # Runs `cargo test`, and reports the skips of tests/support/src/skips.rs and the time of each test.
 cargo_test() {
-    local log=$target/ci/cargo-test.log reason
+    local log=$target/ci/cargo-test-${0##*/}.log reason
     TEST_TIMES=1 cargo test --locked --no-fail-fast "$@" 2>&1 | tee "$log" || {
         # A long log may be cut to its end.
         say 'the panics of this run'

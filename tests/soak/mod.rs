@@ -25,7 +25,8 @@ fn setting(name: &str) -> Option<u64> {
 #[test]
 fn nothing_is_lost_doubled_or_stuck() {
     let seed = setting("SOAK_SEED").unwrap_or(1);
-    let seconds = setting("SOAK_SECONDS").unwrap_or(60);
+    // Each fault is injected once, however short the time.
+    let seconds = setting("SOAK_SECONDS").unwrap_or(if testkit::is_full() { 60 } else { 0 });
     println!("SOAK_SEED={seed} SOAK_SECONDS={seconds}");
     let end = Instant::now() + Duration::from_secs(seconds);
     let has_failed = &AtomicBool::new(false);

@@ -24,7 +24,12 @@ mod templates;
 use leasehold::clock::Clock;
 use leasehold::ids::IdSource;
 
+/// Whether tests take their long forms, as in `.ci/stress`.
+pub fn is_full() -> bool {
+    std::env::var_os("TEST_FULL").is_some()
+}
+
 /// How often a stress test repeats its work: a quarter of `full`, unless `TEST_FULL` is set.
 pub fn repeats(full: usize) -> usize {
-    if std::env::var_os("TEST_FULL").is_some() { full } else { full.div_ceil(4) }
+    if is_full() { full } else { full.div_ceil(4) }
 }
