@@ -1,6 +1,5 @@
 """Builds the Rust code of the README and of the embedding guide as a user would: as a crate outside this workspace."""
 
-import os
 import re
 import shutil
 import subprocess
@@ -12,6 +11,11 @@ ROOT = Path(__file__).resolve().parents[2]
 GUIDE = (ROOT / "docs/guides/embedding.md").read_text()
 README = (ROOT / "README.md").read_text()
 PACKAGE = '[package]\nname = "host"\nversion = "0.0.0"\nedition = "2024"\n\n'
+# With the checkout's compiler flags, Cargo can reuse dependencies that were built for the tests.
+SETTINGS = [
+    f"--config={ROOT}/.cargo/config.toml",
+    """--config=target.'cfg(target_os = "linux")'.runner='env'""",
+]
 
 
 def blocks(page, language):
@@ -60,10 +64,8 @@ class OwnCrateTest(unittest.TestCase):
                 programs.append(f"guide_{number}")
 
         def cargo(*arguments):
-            env = os.environ | {"CARGO_PROFILE_DEV_DEBUG": "false"}
-            done = subprocess.run(
-                ["cargo", *arguments], cwd=crate, env=env, capture_output=True, text=True, check=False
-            )
+            command = ["cargo", *SETTINGS, *arguments]
+            done = subprocess.run(command, cwd=crate, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             self.assertNotIn("warning", done.stderr)
             return done.stdout + done.stderr

@@ -26,7 +26,7 @@ APP = LAPTOP.home / "app"
 MERGED = "leasehold-merged/main"
 BANNER = "leasehold: queue on box"
 # A task waits here until `release` is called.
-HOLD = "until test -e ~/released; do sleep 0.05; done"
+HOLD = "until test -e ~/released; do sleep 0.25; done"
 # It signs in with the link in its argument, and prints the page that the answer leads to.
 BROWSER = r"""#!/bin/sh -e
 get() { curl -fsSL --anyauth --cookie ~/cookies --cookie-jar ~/cookies "$1"; }
