@@ -162,26 +162,6 @@ pub enum Error {
     /// The store cannot be used.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// Never returned. It lets code of release c796925 compile.
-    #[doc(hidden)]
-    #[deprecated(
-        since = "0.2.0",
-        note = "match `Error::Store` with `StoreError::Interrupted` or `Overloaded`"
-    )]
-    #[error(transparent)]
-    Runtime(CallError),
-}
-
-/// The earlier error of calls to a runtime. [`StoreError`] has all of its cases.
-#[doc(hidden)]
-#[derive(Debug, Clone, Error)]
-pub enum CallError {
-    #[error(transparent)]
-    Store(#[from] StoreError),
-    #[error("{}", StoreError::Interrupted)]
-    Gone,
-    #[error("{}", StoreError::Overloaded)]
-    Overloaded,
 }
 
 impl Error {
@@ -287,7 +267,6 @@ impl Error {
             Error::Ambiguous { .. } => "ambiguous",
             Error::Store(error) => error.code(),
             #[expect(deprecated, reason = "the match must be exhaustive")]
-            Error::Runtime(_) => "interrupted",
         }
     }
 }

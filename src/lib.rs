@@ -38,7 +38,6 @@ pub mod agents;
 pub mod client;
 #[doc(hidden)]
 pub mod clock;
-mod compat;
 #[doc(hidden)]
 pub mod config;
 #[doc(hidden)]
@@ -80,8 +79,6 @@ mod worktree;
 
 #[doc(inline)]
 pub use client::{Draft, EventReader, NewSchedule, NewTask, Queue, Selection, Submitter};
-#[doc(hidden)]
-pub use compat::{db, execute, queue, submit};
 pub use config::{Config, LeaseLoss, RuntimeConfig, Supervision, host_name};
 pub use diesel;
 pub use domain::contract::Contract;

@@ -158,7 +158,6 @@ impl Services {
             ids: Arc::clone(&self.ids),
             locks: self.locks.clone(),
             wake: Some(Box::new(move || due.store_changed())),
-            blocking_store: Default::default(),
             listener: Default::default(),
             second_writer: Default::default(),
             git_memory: Default::default(),

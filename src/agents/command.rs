@@ -60,7 +60,7 @@ impl Briefing {
             isolation: settings.isolation(),
             network: settings.network(),
             has_worktree: settings.worktree.is_some(),
-            is_prepared: settings.worktree.is_some() && !settings.options().no_prepare,
+            is_prepared: settings.worktree.is_some() && !settings.options.no_prepare,
             ..Briefing::default()
         }
     }

@@ -4,11 +4,11 @@
 
 mod account;
 pub(crate) mod action;
+mod any_agent;
 mod billing;
 mod claude;
 mod codex;
 mod command;
-pub(crate) mod compat;
 mod denials;
 mod event;
 mod gemini;
@@ -30,6 +30,8 @@ use regex_lite::Regex;
 use serde_json::Value;
 
 pub(crate) use account::AccountState;
+pub(crate) use any_agent::named_session;
+pub use any_agent::said;
 pub(crate) use billing::{Bill, codex_home};
 pub(crate) use claude::settings::may_share_proc;
 pub use command::Briefing;

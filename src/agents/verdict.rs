@@ -87,7 +87,7 @@ impl Circumstances<'_> {
             return Verdict::Ended(ending.needing_attention(self.attention(summary)));
         }
         let may_start_over =
-            self.settings.reply_to().is_none() || self.settings.options().new_session;
+            self.settings.reply_to().is_none() || self.settings.options.new_session;
         if summary.has_lost_session() && self.has_resumed && may_start_over {
             return Verdict::StartOver;
         }

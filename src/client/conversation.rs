@@ -51,7 +51,7 @@ impl Queue {
             Turn {
                 prompt: prompt.map(str::to_owned),
                 submitted_at: task.created_at,
-                is_repair: settings.options().repair.is_some(),
+                is_repair: settings.options.repair.is_some(),
                 has_ended: task.has_ended(),
                 is_discarded: discarded.contains(&task.id),
                 check: check.map(|check| check.argv.iter().map(|word| mask.text(word)).collect()),

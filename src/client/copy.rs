@@ -57,9 +57,7 @@ pub(super) fn copy_of(
     let (settings, mut differing) = (&mut task.settings, Vec::new());
     new.env.iter().for_each(|(name, value)| settings.set_variable(name, value));
     settings.when = new.when;
-    if settings.options().resumes.is_some() {
-        settings.set_resumed(None);
-    }
+    settings.options.resumes = None;
     set_use_reserve(settings, false);
     // A harmless value that was copied from a shell is only a fallback.
     let is_outdated = |(name, kept): &(&String, &String)| {
@@ -69,7 +67,7 @@ pub(super) fn copy_of(
     names.extend(settings.kept_variables().filter(is_outdated).map(|(name, _)| name.clone()));
     names.retain(|name| !new.env.contains_key(name));
     names.retain(|name| {
-        if let Some(value) = settings.parameter_env.get(name) {
+        if let Some(value) = settings.notes.row_env.get(name) {
             settings.env.insert(name.clone(), value.clone());
             return false;
         }

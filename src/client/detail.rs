@@ -310,8 +310,8 @@ impl Mask {
     fn settings(&self, settings: &TaskSettings) -> Option<TaskSettings> {
         let mut shown = settings.without_values();
         // The task's place in its batch reports this.
-        shown.parameter_env.remove(changes::KEY);
-        shown.unmark_project_check();
+        shown.notes.changes.clear();
+        shown.notes.has_project_check = false;
         let json = Value::of(&shown).ok()?.to_string();
         let masked = TaskSettings::parse(&self.json(&json).0).ok()?;
         Some(TaskSettings { name: settings.name.clone(), ..masked })

@@ -88,9 +88,9 @@ impl Draft {
 
 /// The task without the settings that only label, time or limit it. A new setting counts until it is listed here.
 fn what_runs(task: &NewTask) -> NewTask {
-    let mut settings = task.settings.clone();
-    settings.set_options(&settings.options().what_runs());
+    let settings = task.settings.clone();
     let settings = TaskSettings {
+        options: settings.options.what_runs(),
         name: None,
         when: When::default(),
         timeout: None,

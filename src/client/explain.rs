@@ -282,7 +282,7 @@ impl Queue {
         let queued_at = settings.when.place(around.now);
         view.ahead = self.read(count_ahead(queued_at)).await?;
         let mut found = explain_with_quotas(&view, &around, &quotas, None);
-        let needed = settings.options().amounts();
+        let needed = settings.options.amounts();
         if !needed.is_empty() {
             let reserved = self.reserved_by_worker(&around).await?;
             let reserved_on =

@@ -31,7 +31,7 @@ impl Queue {
         settings: impl IntoIterator<Item = &'a TaskSettings>,
     ) -> Result<Vec<String>, Error> {
         let settings = Vec::from_iter(settings);
-        let names = settings.iter().filter_map(|settings| settings.options().host()).collect();
+        let names = settings.iter().filter_map(|settings| settings.options.host()).collect();
         let sizes = Sizes::of(settings);
         Ok([self.missing_hosts(names).await?, self.size_warnings(&sizes).await?].concat())
     }

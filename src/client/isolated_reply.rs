@@ -26,7 +26,7 @@ pub async fn isolation_of_reply(
 
 /// Keeps merges from running the code of a reply with less isolation than this.
 pub fn set_min_isolation(reply: &mut TaskSettings, level: Isolation) {
-    reply.set_options(&TaskOptions { min_isolation: Some(level), ..reply.options() });
+    reply.options.min_isolation = Some(level);
 }
 
 impl Queue {

@@ -186,8 +186,6 @@ pub(crate) struct Shared {
     pub locks: Option<LockDir>,
     /// Wakes the worker in this process, if there is one.
     pub wake: Option<Box<dyn Fn() + Send + Sync>>,
-    /// The connection of the deprecated blocking methods, once one was called.
-    pub blocking_store: Mutex<Option<Store>>,
     /// Exists while a reader has been waiting for some time.
     pub listener: Mutex<Weak<pacer::Listener>>,
     /// The second connection of large submits, once there was one.
@@ -251,7 +249,6 @@ impl Queue {
             ids,
             locks,
             wake: None,
-            blocking_store: Mutex::default(),
             listener: Mutex::default(),
             second_writer: OnceLock::new(),
             git_memory: Default::default(),

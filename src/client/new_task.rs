@@ -174,16 +174,14 @@ impl NewTask {
     /// Reserves this many CPUs of its worker, and sets thread variables such as `OMP_NUM_THREADS`.
     #[must_use]
     pub fn cpus(mut self, count: u32) -> NewTask {
-        let cpus = Some(count).filter(|count| *count > 0);
-        self.settings.set_options(&TaskOptions { cpus, ..self.settings.options() });
+        self.settings.options.cpus = Some(count).filter(|count| *count > 0);
         self
     }
 
     /// Reserves this many bytes of its worker's memory. A worker with a memory cgroup kills the task if it uses more.
     #[must_use]
     pub fn mem(mut self, bytes: u64) -> NewTask {
-        let mem = Some(bytes).filter(|bytes| *bytes > 0);
-        self.settings.set_options(&TaskOptions { mem, ..self.settings.options() });
+        self.settings.options.mem = Some(bytes).filter(|bytes| *bytes > 0);
         self
     }
 
@@ -299,7 +297,7 @@ impl NewTask {
     /// a batch, this pauses the batch.
     #[must_use]
     pub fn hold(mut self) -> NewTask {
-        self.settings.hold();
+        self.settings.notes.is_held = true;
         self
     }
 
@@ -336,9 +334,7 @@ impl NewTask {
     #[must_use]
     pub fn stack(self) -> NewTask {
         let mut task = self.worktree();
-        let options =
-            TaskOptions { stack: true, merge: true, squash: true, ..task.settings.options() };
-        task.settings.set_options(&options);
+        task.settings.options = TaskOptions { stack: true, merge: true, squash: true, ..task.settings.options };
         task
     }
 

@@ -7,7 +7,7 @@ use super::Queue;
 use super::logs::{last_output_in, named_agent};
 use crate::agents::Agent;
 use crate::agents::action::{LastAction, last_action, tokens_so_far};
-use crate::agents::compat::said;
+use crate::agents::said;
 use crate::domain::ending::Cost;
 use crate::domain::harmless::last_line;
 use crate::domain::secret::masked;

@@ -14,7 +14,7 @@ use crate::store::ops::{SetQuota, list_quotas, next_probes};
 
 /// Sets whether a task may start although the reserve of a limit is reached.
 pub fn set_use_reserve(settings: &mut TaskSettings, use_reserve: bool) {
-    settings.set_options(&TaskOptions { use_reserve, ..settings.options() });
+    settings.options.use_reserve = use_reserve;
 }
 
 impl Queue {

@@ -153,7 +153,7 @@ impl Queue {
 
 /// Makes a reply start a new session, which is told the conversation so far.
 pub fn start_new_session(settings: &mut TaskSettings) {
-    settings.set_options(&TaskOptions { new_session: true, ..settings.options() });
+    settings.options.new_session = true;
 }
 
 /// Turns the copy of the task `to` into a reply to it.
@@ -164,14 +164,11 @@ pub(super) fn make_reply(task: &mut NewTask, to: &str, text: &str) {
     task.app.args.insert("prompt".into(), Value::String(text.into()));
     task.stdin = None;
     // Somebody else may be replying.
-    let options = TaskOptions {
-        output_file: None,
-        use_reserve: false,
-        update_base: false,
-        new_session: false,
-        ..task.settings.options()
-    };
-    task.settings.set_options(&options);
+    let options = &mut task.settings.options;
+    options.output_file = None;
+    options.use_reserve = false;
+    options.update_base = false;
+    options.new_session = false;
     // The expected files belong to the first prompt. The check holds for any work.
     let kept = |old: Contract| Contract {
         check: old.check,

@@ -25,7 +25,7 @@ impl Sizes {
     }
 
     pub fn add(&mut self, settings: &TaskSettings, count: usize) {
-        let size = (settings.gpus.unwrap_or(0) as usize, settings.options().amounts());
+        let size = (settings.gpus.unwrap_or(0) as usize, settings.options.amounts());
         if size != Default::default() {
             *self.0.entry(size).or_default() += count;
         }
@@ -39,7 +39,7 @@ impl Queue {
     /// [`Error::Store`] when the store cannot be read.
     pub async fn batch_size_warnings(&self, batch: &NewBatch) -> Result<Vec<String>, Error> {
         let (mut sizes, template) = (Sizes::default(), &batch.template.settings);
-        if template.options().size_texts.is_empty() {
+        if template.options.size_texts.is_empty() {
             sizes.add(template, batch.parameters().count());
         } else {
             batch.tasks()?.flatten().for_each(|task| sizes.add(&task.settings, 1));

@@ -527,7 +527,7 @@ impl Queue {
                     new = options.cpus.into_iter().fold(new, NewTask::cpus);
                     new = options.mem.into_iter().fold(new, NewTask::mem);
                     if resumes.is_some() {
-                        new.settings.set_resumed(resumes);
+                        new.settings.options.resumes = resumes;
                     }
                     let Some(patches) = patches else { return Ok(new) };
                     report.warnings.extend(
@@ -855,7 +855,7 @@ fn variables_for(
     let mut env = options.env.clone();
     env.retain(|name, value| {
         let differs = old.and_then(|old| old.was_given(name, value)) == Some(false);
-        let of_row = old.and_then(|old| old.parameter_env.get(name));
+        let of_row = old.and_then(|old| old.notes.row_env.get(name));
         if of_row.is_some_and(|of_row| of_row != value) && is_selected {
             warnings.push(format!(
                 "warning: {name} was filled from a column: these rows still show their old value, and are marked as changed"

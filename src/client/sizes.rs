@@ -59,7 +59,7 @@ pub(super) fn check(
 
     let agent = settings.agent.iter().flat_map(|agent| agent.flags.iter().chain(&agent.model));
     let variables = settings.env.iter().map(|(name, value)| name.len() + 1 + value.len());
-    let mut options = settings.options();
+    let mut options = settings.options.clone();
     let plain = options.texts().plain.into_iter().map(|text| text.len());
     let sizes: Vec<usize> = agent.map(String::len).chain(plain).chain(variables).collect();
     let mut commands: Vec<Vec<usize>> = Vec::new();

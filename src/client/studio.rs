@@ -41,8 +41,7 @@ pub async fn submit_run(
 ) -> Result<String, Error> {
     if command.branch.is_some() {
         // Store the branch in the task, so that a retry sends the instruction to the same session.
-        let li_branch = command.branch.clone();
-        task.settings.set_options(&TaskOptions { li_branch, ..task.settings.options() });
+        task.settings.options.li_branch.clone_from(&command.branch);
         task.settings.studio.iter_mut().for_each(|run| run.is_resume = false);
     }
     let earlier = queue.read(find_task(command.continues.clone().unwrap_or_default())).await?;

@@ -77,14 +77,14 @@ impl Validator {
 
     /// Leaves the ids empty, so that a batch can generate them in bulk.
     pub(super) fn validate(&mut self, mut task: NewTask, at: f64) -> Result<Submit, Error> {
-        let is_held = task.settings.take_hold();
+        let is_held = std::mem::take(&mut task.settings.notes.is_held);
         normalize(&mut task)?;
         task.settings.mark_equal(|name| std::env::var(name).ok());
         derive_capabilities(&mut task, &self.rules);
         let mut spec = self.authorize(&task)?;
         spec.required_capabilities.extend(is_held.then(|| PAUSED.to_owned()));
         let NewTask { settings, stdin, after, .. } = task;
-        if settings.options().stack && follows_order(&spec, &settings) {
+        if settings.options.stack && follows_order(&spec, &settings) {
             spec.required_capabilities.push(BEHIND.into());
         }
         Ok(Submit {
@@ -116,7 +116,7 @@ impl Validator {
             let named = command.into_iter().chain(others.iter().map(String::as_str));
             rules.to_mut().allow_commands = rules.allow_commands.union(&AllowList::of(named));
             // A client may reply to isolated work without being allowed to queue its agent.
-            if settings.options().min_isolation.is_some() && settings.reply_to().is_some() {
+            if settings.options.min_isolation.is_some() && settings.reply_to().is_some() {
                 rules.to_mut().own_kinds.insert(app.action_kind.clone());
             }
         }
@@ -134,7 +134,7 @@ impl Validator {
             let rule = "access, model, budget and flags need a coding agent, such as claude";
             return refused("agent", rule);
         }
-        if settings.options().output_file.is_some() && !settings.permitted {
+        if settings.options.output_file.is_some() && !settings.permitted {
             let given = "set for a task that the allow-list applies to".into();
             let rule = "queue it with `leasehold add` on a private store, or redirect the output in the command";
             return Err(SettingsRefusal { setting: "output_file", given, rule }.into());
@@ -153,7 +153,7 @@ impl Validator {
 fn follows_order(spec: &TaskSpec, settings: &TaskSettings) -> bool {
     match MergeRequest::of(&spec.action_kind, &spec.args) {
         Some(merge) => merge.accepted.is_some() && merge.repairs == 0 && !merge.is_revert,
-        None => settings.options().repair.is_none(),
+        None => settings.options.repair.is_none(),
     }
 }
 
@@ -168,7 +168,7 @@ fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), Settings
     });
     // The limits come first, because the indexes store only the beginning of this list.
     app.required_capabilities.sort_on(|token| limit::of_token(token).is_none());
-    if settings.options().stack && settings.base_task().is_some() {
+    if settings.options.stack && settings.base_task().is_some() {
         let rule = "stacked work starts from the merged branch; to wait for a task, use after_task";
         return Err(SettingsRefusal {
             setting: "stack",
@@ -185,14 +185,12 @@ fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), Settings
         app.execution_target = worktree::TARGET.into();
     }
     // A worktree must not get the file.
-    let mut options = settings.options();
-    if let Some(path) = options.output_file.as_mut().filter(|path| !path.starts_with('/')) {
+    if let Some(path) = settings.options.output_file.as_mut().filter(|path| !path.starts_with('/')) {
         let Some(cwd) = &settings.cwd else {
             let (given, rule) = (format!("{path:?}"), "give an absolute path, or cwd too");
             return Err(SettingsRefusal { setting: "output_file", given, rule });
         };
         *path = Path::new(cwd).join(&*path).to_string_lossy().into_owned();
-        settings.set_options(&options);
     }
     Ok(())
 }
@@ -215,7 +213,7 @@ fn derive_capabilities(NewTask { app, settings, stdin, .. }: &mut NewTask, rules
     needs.extend(token(settings.notify.iter().any(|notify| notify.names_format()), FORMATS));
     needs.extend(token(settings.batch.is_some(), BATCHES));
     needs.extend(settings.gpus.map(gpus::token));
-    let options = settings.options();
+    let options = &settings.options;
     needs.extend(options.tokens());
     needs.extend(options.resumes.and_then(|earlier| Some(host_token(&earlier.host?))));
     needs.extend(token(settings.snapshot.is_some(), SNAPSHOTS));

@@ -119,6 +119,6 @@ pub async fn deciding_step(queue: &Queue, task: &Run) -> Result<Option<(Run, Wai
     let outcome = outcome_of(&last).of_last_step(last.is_merge());
     // The name of a task also means its repairs. A merge or a repair that was handed on has not failed for good.
     let settings = queue.settings_of(task).await?.and_then(|stored| stored.settings.ok());
-    let is_step = task.is_merge() || settings.is_some_and(|it| it.options().repair.is_some());
+    let is_step = task.is_merge() || settings.is_some_and(|it| it.options.repair.is_some());
     Ok((is_step || !outcome.is_success()).then_some((last, outcome)))
 }

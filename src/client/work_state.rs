@@ -319,7 +319,7 @@ impl Queue {
             return Ok(None);
         };
         let settings = self.settings_of(repair).await?.and_then(|stored| stored.settings.ok());
-        Ok(settings.and_then(|settings| settings.options().repair))
+        Ok(settings.and_then(|settings| Some(*settings.options.repair?)))
     }
 }
 

@@ -2,7 +2,6 @@
 //!
 //! Nothing here reads a clock, a database, an environment variable or a file. So a test needs only a function call.
 
-pub mod agent;
 pub mod batch;
 pub mod build;
 pub(crate) mod compat;
@@ -33,7 +32,7 @@ pub use tasks::{
 };
 pub(crate) use tasks::{
     agent_outcome, changes, check_progress, checkouts, diagnosis, grounds, isolated_reply,
-    isolation, merge, moves, network, options, out_of_memory, remote, sizes, stored_text,
+    isolation, merge, moves, network, notes, options, out_of_memory, remote, sizes, stored_text,
     surroundings, title,
 };
 #[cfg(feature = "postgres")]
@@ -43,8 +42,3 @@ pub use text::{
     bashism, decode, habits, harmless, json, markdown, nearest, notation, secret, words,
 };
 pub(crate) use text::{by_value, cause, excerpt, fnv, glob, placeholders, stored_names, timestamp};
-
-pub use compat::modules::*;
-
-// A released path. Nothing in this layer uses it.
-pub use crate::compat::submission;

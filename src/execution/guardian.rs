@@ -116,7 +116,7 @@ impl Launcher for GuardianLauncher {
             let TaskStart { task, settings, grace, locks, .. } = start;
             let mut command = command;
             let task_dir = TaskDir::of(&slot, &task.id);
-            let resumed = settings.options().resumes.and_then(|it| TaskDir::of(&slot, &it.task_id));
+            let resumed = settings.options.resumes.as_ref().and_then(|it| TaskDir::of(&slot, &it.task_id));
             if let Some(dir) = resumed.as_ref().or(task_dir.as_ref()) {
                 command.env.push((TASK_DIR.into(), dir.path().into()));
             }
@@ -130,7 +130,7 @@ impl Launcher for GuardianLauncher {
             };
             spec.timeout = settings.attempt_limit().map(Duration::from_secs_f64);
             spec.cgroup = cgroups.tasks;
-            let memory = cgroups.memory.zip(settings.options().mem);
+            let memory = cgroups.memory.zip(settings.options.mem);
             spec.forwards_term = needs_runner(&task.action_kind, &settings);
             spec.limits = settings.limits.unwrap_or_default();
             spec.locks = locks;

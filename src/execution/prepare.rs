@@ -165,7 +165,7 @@ impl Commands {
     /// Returns the values of the placeholders. Looks for earlier attempts on this machine only if the task has a retry command.
     fn attempt_words(&self, start: &TaskStart) -> AttemptWords {
         let TaskStart { task, settings, .. } = start;
-        let resumed = settings.options().resumes.map(|earlier| earlier.task_id);
+        let resumed = settings.resumed_task();
         let mut words = AttemptWords {
             // The task may keep its files under this id.
             id: resumed.clone().unwrap_or_else(|| task.id.clone()),
@@ -213,7 +213,7 @@ impl Commands {
         here.path = probe_path(settings, self.is_permitted(settings));
         here.has_sandbox =
             access == Some(Access::Edit) && agent.is_some_and(|it| it.has_sandbox(&here));
-        if let Some(tree) = start.worktree.as_ref().filter(|_| !settings.options().no_prepare) {
+        if let Some(tree) = start.worktree.as_ref().filter(|_| !settings.options.no_prepare) {
             // From a package of a workspace, tools write to the root.
             let is_below = access == Some(Access::Edit)
                 && settings.cwd.as_ref().is_some_and(|cwd| tree.path != Path::new(cwd));
@@ -264,7 +264,7 @@ ErrorKind::InvalidData => {
         recorded: Option<RecordedCommand>,
     ) -> Result<TaskCommand, LaunchFailure> {
         let (mut variables, mut threads) = (Variables::new(), Variables::new());
-        let cpus = settings.options().cpus;
+        let cpus = settings.options.cpus;
         let mut set_threads = |saved: Option<&Environment>| {
             threads = cpus.map(|cpus| thread_settings(cpus, settings, saved)).unwrap_or_default();
         };
@@ -348,7 +348,6 @@ ErrorKind::InvalidData => {
             fill_command(&mut start.task.action_args, retry, &attempt);
         }
         let settings = LaunchSettings {
-            attempt,
             allow_commands,
             run_permitted: self.is_permitted(&start.settings),
             ..self.settings.clone()
@@ -368,18 +367,18 @@ ErrorKind::InvalidData => {
                            begin with leasehold::guardian_entry()";
                 failure("NoAdapter", &why)
             })?;
-            let command = runner_command(start, &settings, store)?;
+            let command = runner_command(start, &settings, &attempt, store)?;
             start.stdin = None;
             start.settings.limits = None;
             command
         } else {
             let (directory, invocation) = (start.program_directory(), start.invocation.as_ref());
-            let mut command = command_in(directory, &start.task, invocation, &settings)?;
+            let mut command = command_in(directory, &start.task, invocation, &settings, &attempt)?;
             if command.stdin.is_some() && start.stdin.is_some() {
                 return Err(two_inputs(&start.task.action_kind));
             }
             command.stdin = command.stdin.or(start.stdin.take());
-            if let Some(branch) = start.settings.options().li_branch {
+            if let Some(branch) = start.settings.options.li_branch.clone() {
                 continue_branch(&mut command, branch);
             }
             command

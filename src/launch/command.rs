@@ -93,9 +93,6 @@ pub struct LaunchSettings {
     pub env: Vec<(OsString, OsString)>,
     /// How custom kinds are run.
     pub adapters: Adapters,
-    /// The values of the placeholders `{id}`, `{attempt}` and `{session}`.
-    #[doc(hidden)]
-    pub attempt: AttemptWords,
     /// Whether commands run without an allow-list, if their task is [permitted](TaskSettings::permitted).
     pub run_permitted: bool,
 }
@@ -125,7 +122,7 @@ pub fn command_for(
     invocation: Option<&Invocation>,
     settings: &LaunchSettings,
 ) -> Result<TaskCommand, ExecuteError> {
-    command_in(None, task, invocation, settings)
+    command_in(None, task, invocation, settings, &AttemptWords::default())
 }
 
 /// As [`command_for`]. The relative path of an allowed program starts at `directory`.
@@ -134,9 +131,10 @@ pub(crate) fn command_in(
     task: &ClaimedTask,
     invocation: Option<&Invocation>,
     settings: &LaunchSettings,
+    attempt: &AttemptWords,
 ) -> Result<TaskCommand, ExecuteError> {
     settings.adapters.check_batch_values(task)?;
-    let mut program = program_for(&task.action_kind, &task.action_args, invocation, settings)?;
+    let mut program = program_for(&task.action_kind, &task.action_args, invocation, settings, attempt)?;
     if task.action_kind == COMMAND && !settings.run_permitted {
         let check = PathCheck::new(&settings.allow_commands, directory);
         check.pin(&mut program).map_err(|error| spawn_failure(&error))?;
@@ -156,10 +154,11 @@ pub(crate) fn program_for(
     args: &Map,
     invocation: Option<&Invocation>,
     settings: &LaunchSettings,
+    attempt: &AttemptWords,
 ) -> Result<TaskCommand, ExecuteError> {
-    if let Some(command) = settings.adapters.command_of(kind, args, &settings.attempt) {
+    if let Some(command) = settings.adapters.command_of(kind, args, attempt) {
         let (mut argv, stdin) = command?;
-        let temp_file = settings.adapters.settings_file(kind, &mut argv, &settings.attempt);
+        let temp_file = settings.adapters.settings_file(kind, &mut argv, attempt);
         let env = settings.env.iter().filter(|(name, _)| !is_state_url(name)).cloned().collect();
         return Ok(TaskCommand { argv, stdin, env, temp_file, ..TaskCommand::default() });
     }

@@ -47,8 +47,8 @@ impl Rules {
     pub fn of(settings: &TaskSettings) -> Rules {
         let shares_network = settings.agent.is_some() && !settings.isolation().is_offline();
         Rules {
-            isolate: settings.options().isolate,
-            turns: shares_network.then(|| settings.options().parallel_checks.unwrap_or(1)),
+            isolate: settings.options.isolate,
+            turns: shares_network.then(|| settings.options.parallel_checks.unwrap_or(1)),
             // Without a worktree, a running server has the code that is checked.
             sets_ci: shares_network && settings.worktree.is_some(),
         }
@@ -70,15 +70,15 @@ impl MergeCheck {
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
         let origin = origin.map(|origin| &*origin.subdirectory);
         let subdirectory = origin.or_else(|| settings.cwd.as_ref()?.strip_prefix(repository));
-        let mut env = settings.parameter_env.clone();
+        let mut env = settings.notes.row_env.clone();
         env.retain(|name, _| settings.env.contains_key(name));
         let place = Place {
             subdirectory: subdirectory.unwrap_or_default().trim_matches('/').into(),
             setup: settings.setup().map(<[String]>::to_vec),
-            is_prepared: !settings.options().no_prepare,
+            is_prepared: !settings.options.no_prepare,
             env,
             rules: Rules::of(settings),
-            exposed: settings.options().exposed(),
+            exposed: settings.options.exposed(),
         };
         Some(MergeCheck {
             check: settings.contract.as_ref()?.check.clone()?,

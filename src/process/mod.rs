@@ -51,6 +51,3 @@ pub use program::check_program;
 pub use spawn_error::{SpawnError, SpawnFault};
 pub use tail::{TAIL_BYTES, Tail};
 pub use tree_use::{TreeUse, programs_below};
-
-// A released path. Nothing in this layer uses it.
-pub use crate::compat::guardian;

@@ -1,6 +1,6 @@
 //! Commands, outcomes and costs in a few words. The front ends use the same ones as the report.
 
-use crate::agents::compat::said;
+use crate::agents::said;
 use crate::domain::cause::{EarlierCause, cause};
 use crate::domain::describe::{describe, quoted};
 use crate::domain::ending::start_failure;

@@ -1,7 +1,7 @@
 //! Why a task did not simply complete, and the lines of its output that show it.
 
 use super::phrases::{attention_of, is_cancelled_unstarted, outcome_of};
-use crate::agents::compat::said;
+use crate::agents::said;
 use crate::domain::cause::{cause_of_check, collection_error};
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::grounds::{CommandEnd, Grounds};

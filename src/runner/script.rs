@@ -22,7 +22,7 @@ use crate::isolation::Isolator;
 use crate::launch::command::program_for;
 use crate::launch::merge_check::MergeCheck;
 use crate::launch::paths::PathCheck;
-use crate::launch::{Invocation, LaunchSettings, TaskStart, failure};
+use crate::launch::{AttemptWords, Invocation, LaunchSettings, TaskStart, failure};
 use crate::process::os::procfs::OWN_PROGRAM;
 use crate::process::{TaskCommand, TaskIdentity, connection_variables};
 use crate::store::StoreUrl;
@@ -128,7 +128,7 @@ pub(crate) fn needs_runner(kind: &str, settings: &TaskSettings) -> bool {
     kind == WORKFLOW
         || settings.contract.is_some()
         || settings.worktree.is_some()
-        || settings.options().output_file.is_some()
+        || settings.options.output_file.is_some()
 }
 
 /// Returns the command that starts a runner for a claimed task. This already looks up the programs of all steps.
@@ -138,6 +138,7 @@ pub(crate) fn needs_runner(kind: &str, settings: &TaskSettings) -> bool {
 pub(crate) fn runner_command(
     start: &TaskStart,
     launch: &LaunchSettings,
+    attempt: &AttemptWords,
     store: &StoreUrl,
 ) -> Result<TaskCommand, ExecuteError> {
     let TaskStart { task, settings, .. } = start;
@@ -145,11 +146,11 @@ pub(crate) fn runner_command(
     launch.adapters.check_batch_values(task)?;
     let is_workflow = task.action_kind == WORKFLOW;
     let steps = match is_workflow {
-        true => workflow_steps(task, invocation, launch)?,
+        true => workflow_steps(task, invocation, launch, attempt)?,
         false if task.action_kind == merge::KIND => Vec::new(),
         false => {
             let kind = &task.action_kind;
-            let command = program_for(kind, &task.action_args, invocation, launch)?;
+            let command = program_for(kind, &task.action_args, invocation, launch, attempt)?;
             if command.stdin.is_some() && start.stdin.is_some() {
                 return Err(two_inputs(kind));
             }
@@ -162,8 +163,9 @@ pub(crate) fn runner_command(
         }
     };
     let contract = settings.contract.as_ref();
-    let program = |argv: &[String]| program_for(COMMAND, &command_arguments(argv), None, launch);
-    let (setup, options) = (settings.setup().map(program).transpose()?, settings.options());
+    let program = |argv: &[String]| program_for(COMMAND, &command_arguments(argv), None, launch, attempt);
+    let setup = settings.setup().map(program).transpose()?;
+    let options = settings.options.clone();
     if options.output_file.is_some() && !launch.run_permitted {
         let why = "this worker writes an output file only for tasks that need no allow-list";
         return Err(failure("OutputFileNotAllowed", &why));
@@ -184,7 +186,7 @@ pub(crate) fn runner_command(
         is_agent: launch.adapters.agent_of(&task.action_kind, &task.action_args).is_some(),
         is_editing: settings.access() >= Some(Access::Edit),
         is_recheck: start.briefing.follows_failed_check,
-        has_own_check: !settings.has_project_check(),
+        has_own_check: !settings.notes.has_project_check,
         proves: settings.proves(),
         needs: Needs::of(settings, launch.run_permitted),
         checks,
@@ -248,10 +250,11 @@ fn workflow_steps(
     task: &ClaimedTask,
     invocation: Option<&Invocation>,
     launch: &LaunchSettings,
+    attempt: &AttemptWords,
 ) -> Result<Vec<ScriptStep>, ExecuteError> {
     let plan = workflow::plan(&task.action_args).map_err(|error| failure("PlanError", &error))?;
     let step = |(index, step): (usize, workflow::Step)| {
-        let command = program_for(&step.kind, &step.args, invocation, launch);
+        let command = program_for(&step.kind, &step.args, invocation, launch, attempt);
         let command = command.map_err(|error| {
             let name = step.name.as_deref();
             let place = Place { step: workflow::number(index), of: None, name };

@@ -4,7 +4,6 @@
 //! actor can be restarted.
 
 mod closing;
-mod compat;
 mod handle;
 mod lease_loss;
 mod supervision;
@@ -22,7 +21,6 @@ use actix::{Actor, AsyncContext, System};
 use tokio::sync::broadcast;
 use tracing::warn;
 
-pub use compat::*;
 pub use handle::Handle;
 pub use lease_loss::keeps_leases;
 use supervision::supervise;

@@ -121,7 +121,7 @@ impl Web {
         }
         let settings = &mut draft.task.settings;
         // Its merge runs the checks of other tasks on this client's code, and the allow-list has seen none of them.
-        if web.owner.is_none() && settings.options().merge && !has_check(settings) {
+        if web.owner.is_none() && settings.options.merge && !has_check(settings) {
             (settings.permitted, settings.snapshot) = (false, None);
         }
         Ok((web, draft))

@@ -135,7 +135,7 @@ impl Merges {
 
 /// The branch that a task with the option `merge` goes to. A dry run and a schedule may not know their base yet.
 pub(crate) fn destination(settings: &TaskSettings) -> Option<String> {
-    let tree = settings.worktree.as_ref().filter(|_| settings.options().merge)?;
+    let tree = settings.worktree.as_ref().filter(|_| settings.options.merge)?;
     let base = tree.origin.as_ref().map(|origin| &origin.name).or(tree.base.as_ref());
     let base = base
         .filter(|base| *base != "HEAD")

@@ -4,8 +4,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use leasehold::agents::said;
 use leasehold::client::last_output;
-use leasehold::domain::agent::said;
 use leasehold::domain::why::{Finding, Short};
 use leasehold::guardian::AttemptDir;
 use leasehold::process::slot::Slot;

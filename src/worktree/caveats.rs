@@ -7,7 +7,7 @@ use crate::domain::settings::TaskSettings;
 
 /// Judges by the environment of this process. This blocks.
 pub fn caveats(settings: &TaskSettings) -> Vec<Caveat> {
-    let is_prepared = settings.worktree.is_some() && !settings.options().no_prepare;
+    let is_prepared = settings.worktree.is_some() && !settings.options.no_prepare;
     let place =
         settings.cwd.as_ref().filter(|_| is_prepared).and_then(|cwd| checkout_of(cwd.as_ref()));
     let Some((checkout, subdirectory)) = place else { return Vec::new() };

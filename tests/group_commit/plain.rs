@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use diesel::connection::{InstrumentationEvent, set_default_instrumentation};
-use leasehold::domain::agent::Cost;
+use leasehold::Cost;
 use leasehold::domain::ending::{EndedBy, Ending, Execution, Usage};
 use leasehold::domain::notification::Notify;
 use leasehold::domain::run::Attempt;

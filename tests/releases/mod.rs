@@ -2,7 +2,6 @@
 
 mod fixture;
 mod hosts;
-mod library;
 mod migrating;
 mod programs;
 mod stores;

@@ -189,7 +189,7 @@ fn fields_and_path_parts_are_derived_and_combined() {
     let batch = NewBatch::new(template, Parameters::table(columns, [row]).unwrap());
     let task = batch.tasks().unwrap().next().unwrap().unwrap();
     assert_eq!(words(&task)[1], "column field 07");
-    assert_eq!(task.settings.parameter_env["A"], "07");
+    assert!(task.settings.text().contains(r#""parameter_env": {"A": "07""#));
 }
 
 #[test]

@@ -362,7 +362,7 @@ fn the_project_file_stacks_what_does_not_say_otherwise() {
                 let queue = repo.queue();
                 queue.stored_task(&queue.task(&id).await?).await
             });
-            task.unwrap().settings.options().stack
+            task.unwrap().settings.options.stack
         };
         fs::write(repo.bench.file("task"), r#"{"agent": "claude", "prompt": "true"}"#).unwrap();
         assert!(is_stacked(&["agent", "claude", "true"]));

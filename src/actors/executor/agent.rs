@@ -53,7 +53,7 @@ pub(super) async fn brief(
         if let Some(conversation) = &conversation {
             settings.cwd.get_or_insert(conversation.directory.clone());
         }
-        if settings.options().new_session {
+        if settings.options.new_session {
             briefing.earlier_turns = Some(earlier_turns(services, &task.id).await);
         } else {
             let why = "there is no session to reply to, since the first task never began one";

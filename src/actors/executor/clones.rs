@@ -24,8 +24,8 @@ pub(super) async fn choose(
     task_id: &str,
     settings: &mut TaskSettings,
 ) -> Result<Option<OwnClone>, LaunchFailure> {
-    let options = settings.options();
-    let Some(source) = options.source.filter(|_| !options.merge) else { return Ok(None) };
+    let options = &settings.options;
+    let Some(source) = options.source.as_deref().cloned().filter(|_| !options.merge) else { return Ok(None) };
     let checkout = source.checkout.clone();
     let found = off_thread(move || identity_of(&checkout)).await.ok().flatten();
     if found.as_ref() == Some(&source.identity) {
@@ -82,7 +82,7 @@ impl OwnClone {
         first: String,
     ) -> Option<String> {
         let (objects, branch) = (self.objects.clone(), branch.to_owned());
-        let (is_reply, sent) = (settings.reply_to().is_some(), settings.options().base_tip);
+        let (is_reply, sent) = (settings.reply_to().is_some(), settings.options.base_tip.clone());
         let find = move || {
             if is_reply {
                 // A reply may also ask for `origin/main`.

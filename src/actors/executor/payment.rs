@@ -46,7 +46,7 @@ pub(super) async fn judge(services: &Services, attempt: &Attempt, ending: &mut E
         failures_with_diagnosis: earlier + 1,
         has_max_failures: settings.has_max_failures(),
         may_download: settings.may_download(),
-        is_repair: settings.options().repair.is_some(),
+        is_repair: settings.options.repair.is_some(),
     };
 
     if let Payment::Refused(refusal) = payment::decide(Setback::Check(failed_check)) {
@@ -74,7 +74,7 @@ pub(super) async fn judge_unchanged(services: &Services, attempt: &Attempt, outc
     let Ok(settings) = stored.settings else { return };
     let setback = Setback::NoChange {
         failures: stored.failures.unsigned_abs() + 1,
-        is_told_to_stop: settings.options().stop_unchanged,
+        is_told_to_stop: settings.options.stop_unchanged,
     };
     if payment::decide(setback) == Payment::Attempt {
         return;

@@ -60,7 +60,7 @@ pub(super) async fn resolve(
     if settings.gpus.unwrap_or(0) as usize != devices.len() {
         return Err(LaunchFailure::NotHere("its number of GPUs was just changed".into()));
     }
-    if settings.options().amounts() != amounts {
+    if settings.options.amounts() != amounts {
         return Err(LaunchFailure::NotHere("its CPUs or its memory were just changed".into()));
     }
     if !devices.is_empty() {

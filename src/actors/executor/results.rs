@@ -28,7 +28,7 @@ pub(crate) enum Sources {
 
 impl Sources {
     pub fn of(settings: &TaskSettings) -> Sources {
-        let options = settings.options();
+        let options = &settings.options;
         let has_contract = settings.batch.is_some() && settings.contract.is_some();
         if has_contract || !options.metric.is_empty() || options.output_file.is_some() {
             Sources::Settings
@@ -67,7 +67,7 @@ pub(super) async fn collect(
             let settings = stored?.settings.ok().filter(|it| Sources::of(it) != Sources::None)?;
             Search {
                 metrics: settings
-                    .options()
+                    .options
                     .metric
                     .iter()
                     .flat_map(|it| Metric::parse(it))

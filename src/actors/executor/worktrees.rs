@@ -106,7 +106,7 @@ pub(crate) async fn open(
     let is_elsewhere = services.is_store_shared && source.is_some_and(|host| host != host_id);
     let may_start_over = settings.reply_to().is_none();
     // Earlier work may have been done in another host's clone.
-    let is_bundled = is_elsewhere && settings.options().source.is_some();
+    let is_bundled = is_elsewhere && settings.options.source.is_some();
     let objects = clone.as_ref().map(|clone| clone.objects.clone());
     if let Some(objects) = objects.or(is_bundled.then(|| Objects::of_checkout(&origin.repository)))
     {
@@ -173,7 +173,7 @@ pub(crate) async fn open(
 
 /// The code that a turn takes in before it starts. A repair has its own merge.
 fn catch_up_of(settings: &TaskSettings) -> Option<CatchUp> {
-    let options = settings.options();
+    let options = &settings.options;
     if options.repair.is_some() {
         None
     } else if options.stack {

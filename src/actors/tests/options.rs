@@ -63,7 +63,7 @@ fn a_batch_fills_an_option_and_stores_it_beside_its_variables() {
     assert_eq!(settings.text(), stored);
     assert_eq!(TaskSettings::parse(stored).unwrap(), settings);
     assert_eq!(settings.clone().changed_by(TaskSettings::default()), settings);
-    assert_eq!(TaskSettings::default().changed_by(settings.clone()).options(), settings.options());
+    assert_eq!(TaskSettings::default().changed_by(settings.clone()).options, settings.options);
 }
 
 #[test]

@@ -94,7 +94,7 @@ pub(crate) fn warn(task: &NewTask, said: &Said) {
 }
 
 fn obstacles(task: &NewTask) -> Vec<String> {
-    let level = task.settings.options().isolate.filter(|_| task.settings.permitted);
+    let level = task.settings.options.isolate.filter(|_| task.settings.permitted);
     let isolation = level
         .and_then(isolation_problem)
         .map(|why| format!("warning: the task will wait, since {why}"));

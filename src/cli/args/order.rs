@@ -72,7 +72,7 @@ impl OrderOptions {
     ) -> Result<Option<String>, Failure> {
         let tree = settings.worktree.as_ref();
         let builds_on_others =
-            settings.options().stack || tree.is_some_and(|tree| tree.base_task.is_some());
+            settings.options.stack || tree.is_some_and(|tree| tree.base_task.is_some());
         if settings.agent.is_none() || builds_on_others {
             return Ok(None);
         }

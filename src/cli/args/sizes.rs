@@ -54,7 +54,7 @@ pub(crate) fn warn_of_threads(task: &NewTask) {
         && !task.settings.env.contains_key(OMP_THREADS)
         && std::env::var_os(TASK_CPUS).is_none();
     if let Some((threads, cpus)) = threads
-        .zip(task.settings.options().cpus)
+        .zip(task.settings.options.cpus)
         .filter(|(threads, cpus)| threads != cpus && is_inherited)
     {
         failure::warn(&format!(
@@ -79,7 +79,7 @@ pub(crate) fn advise_python(batch: &NewBatch, said: &Said) {
     let has_threads = std::env::var_os(OMP_THREADS).is_some()
         || settings.env.contains_key(OMP_THREADS)
         || line.contains(OMP_THREADS);
-    let has_size = settings.options().cpus.is_some() || settings.options().mem.is_some();
+    let has_size = settings.options.cpus.is_some() || settings.options.mem.is_some();
     if settings.agent.is_none()
         && batch.parameters().count() > 1
         && !has_threads

@@ -370,7 +370,7 @@ fn warn_of_access(task: &NewTask, said: &Said) {
     let settings = &task.settings;
     if has_check(settings)
         && settings.access() == Some(Access::Edit)
-        && settings.options().isolate.is_none()
+        && settings.options.isolate.is_none()
     {
         note_not_isolated(said);
     }

@@ -155,7 +155,7 @@ impl Submit {
         };
         let said = Said::of(&StateOption::default(), &task.settings);
         let has_worktree = task.settings.worktree.is_some();
-        let may_wait = task.settings.options().on_host.is_some() || task.settings.is_held();
+        let may_wait = task.settings.options.on_host.is_some() || task.settings.is_held();
         let id = queue.submit(task).await;
         queue.release(snapshot).await;
         let id = id?;

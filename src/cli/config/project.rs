@@ -167,7 +167,7 @@ impl ProjectFile {
                 .then(|| project.command("setup", shell).ok())??
         };
         let lacks_setup = settings.worktree.as_ref().is_some_and(|tree| tree.setup.is_none());
-        let is_prepared = !settings.options().no_prepare;
+        let is_prepared = !settings.options.no_prepare;
         if let Some(setup) =
             settings.cwd.as_ref().filter(|_| lacks_setup && is_prepared).and_then(find)
         {

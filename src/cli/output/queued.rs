@@ -143,7 +143,7 @@ pub(crate) async fn warn_of_new(
     if settings.reply_to().is_some() {
         return None;
     }
-    let is_stacked = settings.options().stack;
+    let is_stacked = settings.options.stack;
     let tree = settings.worktree?;
     if let Some(other) = &tree.base_task {
         queue.base_task_warning(other).await.iter().flatten().for_each(|it| failure::warn(it));
@@ -245,7 +245,7 @@ pub(crate) async fn warn_of_branches(queue: &Queue, ids: impl Iterator<Item = &s
 
 /// Warns if `leasehold/NAME` is taken, since merging it would bring in the wrong work. `id` is `None` before the task is stored.
 pub(crate) fn branch_warning(id: Option<&str>, settings: &TaskSettings) -> Option<String> {
-    let is_taken_by_hand = settings.reply_to().is_none() && !settings.options().merge;
+    let is_taken_by_hand = settings.reply_to().is_none() && !settings.options.merge;
     let name = settings.name.as_ref().filter(|_| is_taken_by_hand)?;
     let [taken, next] = displaced_branch(settings.cwd.as_ref()?, name, id)?;
     Some(format!("{taken} holds other work, so the branch of {name} will be {next}"))

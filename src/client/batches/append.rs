@@ -476,10 +476,9 @@ impl NewBatch {
 
     /// Takes the stagger of the `last` row, while its batch is unfinished.
     fn continue_stagger(&mut self, last: &TaskSettings, earlier: &BatchRow) {
-        let settings = &mut self.template.settings;
-        let inherited = last.options().stagger.filter(|_| earlier.ended_at.is_none());
-        let stagger = settings.options().stagger.or(inherited);
-        settings.set_options(&TaskOptions { stagger, ..settings.options() });
+        let inherited = last.options.stagger.filter(|_| earlier.ended_at.is_none());
+        let options = &mut self.template.settings.options;
+        options.stagger = options.stagger.or(inherited);
     }
 
     fn has_template_of(&self, BatchRow { description, .. }: &BatchRow) -> bool {

@@ -46,10 +46,10 @@ impl NewTask {
             parts.extend(differs.then(|| part(&format!("env {name}"), false, &variable)));
         }
         for name in of_row {
-            // An ended task has the value of its row only in `parameter_env`.
+            // An ended task has the value of its row only in its notes.
             let mut variable =
                 part(&format!("${name}"), false, &|it| it.settings.env.get(&name).cloned());
-            variable.old = old.settings.parameter_env.get(&name).cloned().unwrap_or(variable.old);
+            variable.old = old.settings.notes.row_env.get(&name).cloned().unwrap_or(variable.old);
             parts.push(variable);
         }
         self.settings.record_changes(&old.settings, parts);

@@ -139,7 +139,7 @@ fn next_code(settings: &TaskSettings, directory: &Path) -> Option<Code> {
     match &settings.worktree {
         None => scan.code().ok(),
         Some(tree)
-            if tree.base.is_some() || tree.base_task.is_some() || settings.options().stack =>
+            if tree.base.is_some() || tree.base_task.is_some() || settings.options.stack =>
         {
             None
         }

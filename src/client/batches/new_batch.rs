@@ -147,8 +147,7 @@ impl NewBatch {
     /// Starts its tasks at least this far apart, on all workers together. Retries count as starts too.
     pub fn stagger(mut self, between: impl Into<Option<Duration>>) -> NewBatch {
         let stagger = between.into().filter(|it| !it.is_zero()).map(|it| it.as_secs_f64());
-        let settings = &mut self.template.settings;
-        settings.set_options(&TaskOptions { stagger, ..settings.options() });
+        self.template.settings.options.stagger = stagger;
         self
     }
 
@@ -197,7 +196,7 @@ impl NewBatch {
             return Err(BatchRefusal::TooLarge(MAX_BATCH_BYTES));
         }
         let kept = self.parameter_variables();
-        let is_trusted = self.template.settings.options().trust_values;
+        let is_trusted = self.template.settings.options.trust_values;
         Ok((0..self.parameters.count()).map(move |index| {
             let mut task = self.task(&fields, index, is_trusted)?;
             task.settings.keep_variables(&kept);
@@ -321,8 +320,7 @@ fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
     visit_arguments(&mut task.app.args, task.settings.retry_command.is_some(), each);
     task.settings
         .edit_commands(|argv, again| visit_command(argv.iter_mut().collect(), again, each));
-    let mut options = task.settings.options();
-    let TaskSettings { cwd, env, contract, agent, worktree, .. } = &mut task.settings;
+    let TaskSettings { cwd, env, contract, agent, worktree, options, .. } = &mut task.settings;
     env.iter_mut().for_each(|(name, value)| each(&mut [value], Role::Variable(name)));
     let mut texts: Vec<&mut String> = cwd.iter_mut().collect();
     if let Some(contract) = contract {
@@ -336,7 +334,6 @@ fn visit(task: &mut NewTask, each: &mut Visitor<'_>) {
     texts.extend(options.texts().plain);
     texts.extend(task.after.iter_mut().map(|after| &mut after.task_id));
     each(&mut texts, Role::Text);
-    task.settings.set_options(&options);
 }
 
 pub(super) fn visit_command(

@@ -129,7 +129,7 @@ impl Patches {
             });
             if parsed.mentions_column || !is_named {
                 let is_trusted =
-                    spec.trust_values.unwrap_or(draft.task.settings.options().trust_values);
+                    spec.trust_values.unwrap_or(draft.task.settings.options.trust_values);
                 fill(&mut spec, parsed.fields.as_ref().map_err(Clone::clone)?, member, is_trusted)?;
                 kept = &parsed.kept;
             }

@@ -300,7 +300,7 @@ impl Queue {
         }
         let exposed =
             Exposed { paths: options.check_paths.clone(), variables: options.check_env.clone() };
-        task.settings.set_options(&task.settings.options().exposing(exposed));
+        task.settings.options = std::mem::take(&mut task.settings.options).exposing(exposed);
         let failed =
             entry.stored.last_merge.as_ref().filter(|it| it.state() != Some(Status::Completed));
         let new_base = (request.base_branch != entry.stored.base_branch).then(|| NewBase {

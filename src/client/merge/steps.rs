@@ -38,7 +38,7 @@ impl NewTask {
         self.app
             .required_capabilities
             .retain(|token| !token.starts_with(&limit::token(REPAIR_LIMIT)));
-        self.settings.set_options(&TaskOptions { repair: None, ..self.settings.options() });
+        self.settings.options.repair = None;
     }
 
     /// The merge of this task. It has the task's environment and needs, which its check and a repair may depend on.
@@ -67,26 +67,27 @@ impl NewTask {
         };
         let options = TaskOptions {
             merge: true,
-            no_prepare: old.options().no_prepare,
-            squash: old.options().squash,
-            stack: old.options().stack,
-            isolate: old.options().isolate,
-            min_isolation: old.options().min_isolation,
-            check_paths: old.options().check_paths,
-            check_env: old.options().check_env,
-            cpus: old.options().cpus,
-            mem: old.options().mem,
+            no_prepare: old.options.no_prepare,
+            squash: old.options.squash,
+            stack: old.options.stack,
+            isolate: old.options.isolate,
+            min_isolation: old.options.min_isolation,
+            check_paths: old.options.check_paths,
+            check_env: old.options.check_env,
+            cpus: old.options.cpus,
+            mem: old.options.mem,
             ..TaskOptions::default()
         };
         let check = old.contract.and_then(|contract| contract.check).filter(|_| !request.is_revert);
-        let mut settings = TaskSettings {
+        let settings = TaskSettings {
             name: Some(name),
             contract: check.map(|check| Contract { check: Some(check), ..Contract::default() }),
             retry: Some(RetryPolicy { max_failures: MAX_FAILURES, ..RetryPolicy::default() }),
             worktree: old.worktree.map(|tree| WorktreeOptions { base_task: None, ..tree }),
             cwd: old.cwd,
             env: old.env,
-            parameter_env: old.parameter_env,
+            notes: old.notes,
+options,
             shell: old.shell,
             snapshot: old.snapshot,
             permitted: old.permitted,
@@ -95,7 +96,6 @@ impl NewTask {
             submitter: old.submitter,
             ..TaskSettings::default()
         };
-        settings.set_options(&options);
         NewTask { app, settings, stdin: None, after: Vec::new() }
     }
 
@@ -113,7 +113,7 @@ impl NewTask {
         make_reply(&mut self, &request.task, &repair_prompt(&request, output));
         self.app.required_capabilities.push(limit::token(&request.repair_limit()));
         let settings = &mut self.settings;
-        let own = settings.options().exposing(running.options().exposed());
+        let own = std::mem::take(&mut settings.options).exposing(running.options.exposed());
         if std::mem::take(&mut request.has_new_check) {
             settings.contract.get_or_insert_default().check =
                 running.contract.and_then(|it| it.check);
@@ -121,11 +121,11 @@ impl NewTask {
         if let Some((own, of_merge)) = settings.worktree.as_mut().zip(running.worktree) {
             own.setup = of_merge.setup;
         }
-        let options = TaskOptions { merge: true, repair: Some(request), ..own };
-        (settings.env, settings.parameter_env) = (running.env, running.parameter_env);
+        settings.options = TaskOptions { merge: true, repair: Some(Box::new(request)), ..own };
+        settings.env = running.env;
+settings.notes = running.notes;
         (settings.snapshot, settings.shell) = (running.snapshot, running.shell);
         (settings.notify, settings.when) = Default::default();
-        settings.set_options(&options);
         Some(self)
     }
 }

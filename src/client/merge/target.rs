@@ -11,9 +11,7 @@ use crate::store::StoreUrl;
 impl Queue {
     /// Binds a task with the option `merge` to this repository, if other hosts may have clones at its path.
     pub(in crate::client) fn bind_to_repository(&self, task: &mut NewTask, identity: Option<u64>) {
-        let mut options = task.settings.options();
-        options.merge_repository = identity.filter(|_| matches!(self.url(), StoreUrl::Postgres(_)));
-        task.settings.set_options(&options);
+        task.settings.options.merge_repository = identity.filter(|_| matches!(self.url(), StoreUrl::Postgres(_)));
     }
 }
 
@@ -26,7 +24,7 @@ pub(in crate::client) async fn check_target(
     known: &mut Targets,
 ) -> Result<Option<u64>, Error> {
     let origin = task.settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
-    let Some(origin) = origin.filter(|_| task.settings.options().merge) else { return Ok(None) };
+    let Some(origin) = origin.filter(|_| task.settings.options.merge) else { return Ok(None) };
     let key = (origin.repository.clone(), base_branch(&origin.name).to_owned());
     if let Some(identity) = known.get(&key) {
         return Ok(*identity);

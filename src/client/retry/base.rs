@@ -24,9 +24,8 @@ fn from_tip(task: &NewTask) -> Option<(Origin, NewTask)> {
 /// Lets a turn that continues other work merge the new commits of its base branch before it starts. Returns false if it has no
 /// worktree.
 pub fn take_in_base(settings: &mut TaskSettings) -> bool {
-    let update_base = settings.worktree.is_some();
-    settings.set_options(&TaskOptions { update_base, ..settings.options() });
-    update_base
+    settings.options.update_base = settings.worktree.is_some();
+    settings.options.update_base
 }
 
 impl Queue {
@@ -48,7 +47,7 @@ impl Queue {
 /// Warns if a retry lacks new commits of its base branch, which may contain the fix that it needs.
 pub(super) async fn old_base_warning(task: &NewTask, origins: &mut Origins) -> Option<String> {
     // A merge and stacked work always take in the new commits.
-    let is_current = task.app.action_kind == merge::KIND || task.settings.options().stack;
+    let is_current = task.app.action_kind == merge::KIND || task.settings.options.stack;
     let (Origin { name, commit, .. }, new) = from_tip(task).filter(|_| !is_current)?;
     let tip = with_origin(new, origins).await.ok()?.settings.worktree?.origin?.commit;
     (tip != commit).then(|| format!(

@@ -59,13 +59,13 @@ impl Queue {
         let (task, settings) = (&candidate.task, settings_in(candidate));
         let is_agent = settings.is_some_and(|it| it.agent.is_some());
         let has_command = settings.is_some_and(|it| it.retry_command.is_some());
-        let earlier = settings.and_then(|it| it.options().resumes);
+        let earlier = settings.and_then(|it| it.options.resumes);
         if !options.resume {
             let id = earlier.as_ref().map_or(&task.id, |earlier| &earlier.task_id);
             if (task.lease_attempts > 0 || earlier.is_some())
                 && !is_agent
                 // Any retry of an instruction continues its session.
-                && settings.is_none_or(|it| it.options().li_branch.is_none())
+                && settings.is_none_or(|it| it.options.li_branch.is_none())
                 && task.state() != Some(Status::Completed)
                 && (has_command || checkpoints.has_files(id) == Some(true))
             {
@@ -103,7 +103,7 @@ impl Queue {
             let Some(id) = task.chain_parent_id else { return Ok(None) };
             let Some(parent) = self.read(find_task(id)).await? else { return Ok(None) };
             let settings = self.settings_of(&parent).await?.and_then(|it| it.settings.ok());
-            if let Some(earlier) = settings.and_then(|it| it.options().resumes) {
+            if let Some(earlier) = settings.and_then(|it| it.options.resumes) {
                 return Ok(Some(earlier));
             }
             task = parent;

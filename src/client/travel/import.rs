@@ -120,7 +120,7 @@ impl Queue {
     ) -> Result<Destinations, Error> {
         let queue = self.abridged();
         let settings = queue.stored_task(&queue.task(&tree.task_id).await?).await?.settings;
-        let source = settings.options().source.unwrap_or_default();
+        let source = settings.options.source.clone().unwrap_or_default();
         let submitter = self.submitters(vec![tree.task_id.clone()]).await?.remove(&tree.task_id);
         let keys =
             [directory, source.checkout.as_ref()].map(|it| (source.url.clone(), it.to_owned()));

@@ -63,11 +63,7 @@ impl Queue {
         if let Some(first) = settings.reply_to() {
             return self.check_merge_of_reply(first, settings).await;
         }
-        let mut options = settings.options();
-        let setup = options.source.take().map(|source| source.setup);
-        if setup.is_some() {
-            settings.set_options(&options);
-        }
+        let setup = settings.options.source.take().map(|source| source.setup);
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.clone());
         let Some(origin) = origin else { return Ok(()) };
         if *known.is_private.get_or_insert_with(|| self.url().check_private().is_ok()) {
@@ -84,7 +80,7 @@ impl Queue {
         }
         let Some((remote, source)) = known.found[&key].clone() else { return Ok(()) };
         let is_allowed = workers.repositories.allows(&source.url);
-        if settings.options().merge {
+        if settings.options.merge {
             let is_seen = workers.is_any_here || network_name(origin.repository.as_ref()).is_some();
             if is_allowed && !is_seen {
                 let given = format!(
@@ -108,8 +104,7 @@ impl Queue {
             }
         }
         let (subdirectory, setup) = (origin.subdirectory, setup.flatten());
-        options.source = Some(Source { subdirectory, setup, ..source });
-        settings.set_options(&options);
+        settings.options.source = Some(Box::new(Source { subdirectory, setup, ..source }));
         Ok(())
     }
 
@@ -140,7 +135,7 @@ impl Queue {
         &self,
         settings: &mut TaskSettings,
     ) -> Result<Option<String>, Error> {
-        let mut options = settings.options();
+        let mut options = settings.options.clone();
         let (Some(source), Some(first)) = (&mut options.source, settings.reply_to()) else {
             return Ok(None);
         };
@@ -187,7 +182,7 @@ impl Queue {
                 sent => sent?,
             }
         }
-        settings.set_options(&options);
+        settings.options = options;
         Ok(warning)
     }
 
@@ -230,7 +225,7 @@ impl Queue {
         first: &str,
         settings: &TaskSettings,
     ) -> Result<(), Error> {
-        if !settings.options().merge {
+        if !settings.options.merge {
             return Ok(());
         }
         match self.read(latest_worktree(first.into())).await?.filter(|it| it.remote.is_some()) {
@@ -279,14 +274,14 @@ impl Queue {
     pub async fn travel_notes(&self, task: &NewTask) -> Result<TravelNotes, Error> {
         let (mut settings, mut notes) = (task.settings.clone(), TravelNotes::default());
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
-        let source = settings.options().source;
+        let source = settings.options.source.clone();
         // Only a schedule's task has a source without an origin.
         let start = source.as_ref().filter(|_| origin.is_none()).map(|it| {
             format!(", from the branch {} there, without your unpushed commits", it.branch)
         });
         let checkout = origin.map(|it| it.repository.clone()).or(source.map(|it| it.checkout));
         let Some(checkout) = checkout else { return Ok(notes) };
-        let is_bound = settings.reply_to().is_some() || settings.options().merge;
+        let is_bound = settings.reply_to().is_some() || settings.options.merge;
         if is_bound
             || self.url().check_private().is_ok()
             || network_name(checkout.as_ref()).is_some()
@@ -305,7 +300,7 @@ impl Queue {
                     start.unwrap_or_default(),
                     setup.unwrap_or_default()
                 );
-                let lacks_setup = settings.setup().is_none() && !settings.options().no_prepare;
+                let lacks_setup = settings.setup().is_none() && !settings.options.no_prepare;
                 let lacks = off_thread(move || left_behind(&checkout, &settings)).await;
                 let warnings = lacks.ok().and_then(Result::ok).unwrap_or_default();
                 return Ok(TravelNotes {

@@ -72,11 +72,11 @@ pub(crate) fn followers_among(
     mut tasks: BTreeMap<String, Option<TaskSettings>>,
 ) -> BTreeMap<String, TaskSettings> {
     let mut followers = BTreeMap::new();
-    let mut is_merged = reply.options().merge;
+    let mut is_merged = reply.options.merge;
     loop {
         let follows = |task: &TaskSettings| {
             task.reply_to().or(task.base_task()).is_some_and(|id| own.contains(id))
-                || is_merged && task.options().stack && may_share_base(task, reply)
+                || is_merged && task.options.stack && may_share_base(task, reply)
         };
         let found = tasks.extract_if(.., |_, settings| settings.as_ref().is_none_or(follows));
         let found = Vec::from_iter(found);
@@ -85,7 +85,7 @@ pub(crate) fn followers_among(
         }
         for (id, settings) in found {
             let settings = settings.unwrap_or_default();
-            is_merged |= settings.options().merge;
+            is_merged |= settings.options.merge;
             own.insert(id.clone());
             followers.insert(id, settings);
         }

@@ -50,6 +50,14 @@ impl FromStr for Network {
 }
 
 impl Network {
+    /// As it reads back from the store, so that the hash of a task does not depend on how its hosts are spelled.
+    pub(super) fn normalized(&self) -> Network {
+        match self {
+            Network::Hosts(hosts) if let Ok(read @ Network::Hosts(_)) = hosts.join(",").parse() => read,
+            other => other.clone(),
+        }
+    }
+
     /// Whether it means the same after it is stored.
     pub(super) fn is_valid(&self) -> bool {
         match self {

@@ -1,15 +1,14 @@
-//! The home of new task options, since `TaskSettings` is released with all its fields and cannot gain one.
+//! The options of a task.
 //!
 //! A field of [`TaskOptions`] is stored, shown, edited, retried and compared for idempotency without further code. It also
 //! requires the capability `leasehold:option:NAME`, which workers advertise for each option that they know.
 //!
 //! The methods name every field, so the compiler asks for a decision about a new one. `sample` exists only in tests.
 
-pub(super) mod carrier;
-
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value};
 use thiserror::Error;
 
@@ -27,7 +26,7 @@ const MAX_CHECKS: u32 = 100;
 /// In seconds.
 const MAX_STAGGER: f64 = 7.0 * 86_400.0;
 
-/// The settings of a task that have no field in `TaskSettings`. The fields of a [`Spec`](super::spec::Spec) with the
+/// The options of a task. A worker claims the task only if it knows each one that is set. The fields of a [`Spec`](super::spec::Spec) with the
 /// same names set them.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -87,9 +86,9 @@ pub struct TaskOptions {
     /// Tells the submitter's repository from its clones on other hosts.
     pub(crate) merge_repository: Option<u64>,
     /// The merge that this reply repairs.
-    pub(crate) repair: Option<MergeRequest>,
+    pub(crate) repair: Option<Box<MergeRequest>>,
     /// Lets a worker without the checkout use its own clone.
-    pub(crate) source: Option<Source>,
+    pub(crate) source: Option<Box<Source>>,
     /// For a reply in a worker's clone, the commit at which its submitter had the base branch.
     pub(crate) base_tip: Option<String>,
     /// Set once a client has replied to this work because it is isolated. Its merge, and each later one that holds it, needs the
@@ -304,6 +303,23 @@ impl TaskOptions {
         let (mut given, defaults) = (self.fields(), TaskOptions::default().fields());
         given.retain(|name, value| defaults.get(name) != Some(value));
         given
+    }
+
+    /// Takes over the options that `new` sets.
+    pub(super) fn changed_by(self, new: &TaskOptions) -> TaskOptions {
+        let mut given = self.given();
+        given.extend(new.given());
+        TaskOptions::deserialize(given).unwrap_or(self)
+    }
+
+    /// Writes only the options that are set, since a worker refuses a field that it does not know.
+    pub(super) fn write_given<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        self.given().serialize(to)
+    }
+
+    /// Reads all fields that are left of the stored settings. A flattened struct would ignore those of a later version.
+    pub(super) fn read_rest<'de, D: Deserializer<'de>>(from: D) -> Result<TaskOptions, D::Error> {
+        TaskOptions::deserialize(Map::deserialize(from)?).map_err(D::Error::custom)
     }
 
     fn fields(&self) -> Map<String, Value> {

@@ -7,12 +7,10 @@ use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use super::capability::{DEFAULT_TARGET, OURS, is_derived};
-use super::options::TaskOptions;
 use super::settings::TaskSettings;
 use super::task::TaskSpec;
 use super::worktree::WorktreeOptions;
-use crate::domain::compat::normalize_exponents;
-use crate::domain::text::json::{Map, Value};
+use crate::domain::text::json::{self, Map, Value};
 
 /// The version of the hashed form. If it changes, repeated submits no longer match their stored hashes.
 const VERSION: u32 = 1;
@@ -24,7 +22,7 @@ pub fn hash(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> S
     sorted_hash(fields(spec, settings, stdin))
 }
 
-/// The hash that release c796925 stored for the same submit or retry. It normalized exponents, and did not sort the fields of a retry.
+/// The hash that a store of format 1 has for the same submit or retry. Its exponents are normalized, and the fields of a retry unsorted.
 pub(crate) fn hash_of_format_1(
     spec: &TaskSpec,
     settings: &TaskSettings,
@@ -36,6 +34,20 @@ pub(crate) fn hash_of_format_1(
     let task = sorted_hash(fields);
     let Some(id) = retry_of else { return task };
     hex(&Sha256::digest(format!(r#"{{"version":1,"task":"{task}","retry_of":{}}}"#, json!(id))))
+}
+
+/// Rewrites numbers such as `1E3` as `1e+3`, as in the hashes of format 1.
+fn normalize_exponents(value: &mut Value) {
+    match value {
+        Value::Object(fields) => fields.values_mut().for_each(normalize_exponents),
+        Value::Array(items) => items.iter_mut().for_each(normalize_exponents),
+        Value::Number(number) => {
+            let Some((digits, exponent)) = number.as_str().split_once(['e', 'E']) else { return };
+            let sign = if exponent.starts_with(['+', '-']) { "" } else { "+" };
+            *value = json::parse(&format!("{digits}e{sign}{exponent}")).unwrap_or_default();
+        }
+        _ => {}
+    }
 }
 
 fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Value {
@@ -58,12 +70,13 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
     let target = if has_default_worktree { DEFAULT_TARGET } else { &spec.execution_target };
     let mut settings = settings.clone();
     if settings.agent.is_some() {
-        // Earlier releases have stored the hash of the same submit without these.
-        settings.unmark_project_check();
-        settings.set_options(&TaskOptions { has_max_failures: false, ..settings.options() });
+        // Stored hashes of the same submit lack these.
+        settings.notes.has_project_check = false;
+        settings.options.has_max_failures = false;
     }
     if settings.worktree.is_some() {
-        settings.set_options(&TaskOptions { source: None, base_tip: None, ..settings.options() });
+        settings.options.source = None;
+settings.options.base_tip = None;
     }
     let settings = &TaskSettings {
         worktree: settings.worktree.as_ref().and_then(WorktreeOptions::as_requested),

@@ -122,6 +122,3 @@ impl ClaimedTask {
     }
 }
 
-/// The earlier name of `ClaimedTask`.
-#[deprecated(since = "0.2.0", note = "use `ClaimedTask`")]
-pub type ClaimedRun = ClaimedTask;

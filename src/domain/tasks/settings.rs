@@ -11,7 +11,8 @@ use super::contract::{Check, Contract};
 use super::isolation::Isolation;
 use super::network::Network;
 pub use super::options::SettingsRefusal;
-use super::options::{Resumed, TaskOptions, carrier};
+use super::notes::TaskNotes;
+use super::options::TaskOptions;
 use super::remote::Source;
 use super::task::SubmitRefusal;
 use super::worktree::WorktreeOptions;
@@ -25,13 +26,10 @@ use crate::domain::text::notation::excerpt;
 /// The entry of [`TaskSettings::shell`] that names the submitter's host. Only tasks on a shared store have it.
 pub(crate) const SUBMIT_HOST: &str = "LEASEHOLD_SUBMIT_HOST";
 
-/// The entry of [`TaskSettings::parameter_env`] that marks a task as held. It is never stored, so no copy of the task inherits it.
-const HOLD: &str = "=hold";
-
 /// The highest resource limit. The kernel and the stores cannot represent larger numbers, or read them as "no limit".
 const MOST: u64 = i64::MAX.unsigned_abs();
 
-/// The settings of one task. Its fields are final; later settings are in [`options`](Self::options).
+/// The settings of one task. Later versions add fields, so end a literal with `..TaskSettings::default()`.
 ///
 /// ```
 /// use leasehold::domain::settings::TaskSettings;
@@ -116,12 +114,13 @@ pub struct TaskSettings {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub batch: Option<String>,
-    /// The values in `env` that come from the parameters of a batch. They stay stored, since a retry has no other source for them.
-    ///
-    /// Entries that begin with `=` hold the [`options`](Self::options), and notes on where the values in `env` came from.
-    #[doc(hidden)]
-    #[serde(flatten, with = "carrier")]
-    pub parameter_env: BTreeMap<String, String>,
+    /// Where the settings have come from.
+    #[serde(rename = "parameter_env", skip_serializing_if = "TaskNotes::has_nothing_to_store")]
+    pub notes: TaskNotes,
+    /// The options, such as `merge` and `cpus`. They are stored beside the other fields.
+    #[serde(flatten)]
+    #[serde(serialize_with = "TaskOptions::write_given", deserialize_with = "TaskOptions::read_rest")]
+    pub options: TaskOptions,
     /// The run of lionagi Studio that this task executes.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -231,36 +230,20 @@ macro_rules! commands {
 }
 
 impl TaskSettings {
-    /// The settings that have no field here.
+    /// A copy of the field `options`.
     pub fn options(&self) -> TaskOptions {
-        carrier::get(&self.parameter_env)
-    }
-
-    pub(crate) fn set_options(&mut self, options: &TaskOptions) {
-        carrier::set(&mut self.parameter_env, options);
-    }
-
-    /// Makes the new task start out paused.
-    pub(crate) fn hold(&mut self) {
-        self.parameter_env.insert(HOLD.into(), String::new());
+        self.options.clone()
     }
 
     /// Whether the task was submitted with `hold`, and so starts out paused.
     pub fn is_held(&self) -> bool {
-        self.parameter_env.contains_key(HOLD)
-    }
-
-    /// Clears the hold, and returns whether it was set.
-    pub(crate) fn take_hold(&mut self) -> bool {
-        self.parameter_env.remove(HOLD).is_some()
+        self.notes.is_held
     }
 
     /// Turns the sizes that a batch has filled into numbers.
     pub(crate) fn resolve_sizes(&mut self) -> Result<(), SettingsRefusal> {
-        let mut options = self.options();
-        if !options.size_texts.is_empty() {
-            options.resolve_sizes(&mut self.gpus)?;
-            self.set_options(&options);
+        if !self.options.size_texts.is_empty() {
+            self.options.resolve_sizes(&mut self.gpus)?;
         }
         Ok(())
     }
@@ -268,19 +251,18 @@ impl TaskSettings {
     /// The URL of the remote that a worker may clone for the task.
     #[doc(hidden)]
     pub fn remote(&self) -> Option<String> {
-        Some(self.options().source?.url)
+        Some(self.options.source.as_ref()?.url.clone())
     }
 
     /// Gives a new task a setup command that runs only in a worker's own clone.
     #[doc(hidden)]
     pub fn set_up_clones_with(&mut self, argv: Vec<String>) {
-        let source = Some(Source { setup: Some(argv), ..Source::default() });
-        self.set_options(&TaskOptions { source, ..self.options() });
+        self.options.source = Some(Box::new(Source { setup: Some(argv), ..Source::default() }));
     }
 
     /// Makes that the task's setup command, unless it has one.
     pub(crate) fn use_clone(&mut self) {
-        let setup = self.options().source.and_then(|source| source.setup);
+        let setup = self.options.source.as_ref().and_then(|source| source.setup.clone());
         self.worktree.iter_mut().for_each(|tree| tree.setup = tree.setup.take().or(setup.clone()));
     }
 
@@ -320,24 +302,19 @@ impl TaskSettings {
 
     /// Whether the worker collects the results of the task.
     pub(crate) fn has_results(&self) -> bool {
-        self.batch.is_some() || !self.options().metric.is_empty()
+        self.batch.is_some() || !self.options.metric.is_empty()
     }
 
     /// Keeps the values of these variables when the task ends, since they come from the parameters of its batch.
     pub(crate) fn keep_variables(&mut self, names: &[String]) {
         let values =
             names.iter().filter_map(|name| Some((name.clone(), self.env.get(name)?.clone())));
-        self.parameter_env.extend(values);
+        self.notes.row_env.extend(values);
     }
 
     /// The id of the earlier task whose work this retry continues.
     pub fn resumed_task(&self) -> Option<String> {
-        Some(self.options().resumes?.task_id)
-    }
-
-    /// Makes a retry start afresh, or continue the work of an earlier task.
-    pub(crate) fn set_resumed(&mut self, resumes: Option<Resumed>) {
-        self.set_options(&TaskOptions { resumes, ..self.options() });
+        Some(self.options.resumes.as_ref()?.task_id.clone())
     }
 
     /// For a reply, the id of the first task of its conversation.
@@ -357,7 +334,7 @@ impl TaskSettings {
 
     /// What the agent's commands may connect to.
     pub fn network(&self) -> Network {
-        self.options().network.unwrap_or_default()
+        self.options.network.clone().unwrap_or_default()
     }
 
     /// Makes this the task of a coding agent that may edit files and is retried.
@@ -373,7 +350,7 @@ impl TaskSettings {
     /// Whether the submitter of an agent has chosen its number of failures.
     pub(crate) fn has_max_failures(&self) -> bool {
         let differs = |retry: &RetryPolicy| retry.max_failures != DEFAULT_MAX_FAILURES;
-        self.options().has_max_failures || self.retry.as_ref().is_some_and(differs)
+        self.options.has_max_failures || self.retry.as_ref().is_some_and(differs)
     }
 
     /// Whether an unanswered attempt with this exit code parks the task. A retry policy that the submitter has chosen comes first.
@@ -390,7 +367,7 @@ impl TaskSettings {
     }
 
     pub(crate) fn isolation(&self) -> Isolation {
-        self.options().isolate.unwrap_or_default()
+        self.options.isolate.unwrap_or_default()
     }
 
     /// Whether experiments follow a passed check. They are the default only for an editing agent with strict isolation.
@@ -399,7 +376,7 @@ impl TaskSettings {
             self.access() >= Some(Access::Edit) && self.isolation() == Isolation::Strict;
         self.worktree.is_some()
             && self.check_line().is_some()
-            && self.options().prove.unwrap_or(is_default)
+            && self.options.prove.unwrap_or(is_default)
     }
 
     /// The command lines of the setup and the check.
@@ -474,15 +451,15 @@ impl TaskSettings {
             let rule = "give a program and its arguments";
             return refused("retry_command", excerpt(&format!("{words:?}")), rule);
         }
-        self.options().check()?;
+        self.options.check()?;
         let has_check =
-            self.agent.is_some() || self.options().merge || !self.tree_commands().is_empty();
+            self.agent.is_some() || self.options.merge || !self.tree_commands().is_empty();
         if self.isolation() != Isolation::Off && !has_check {
             let rule = "it isolates the check and not the task itself, so give a check";
             return refused("isolate", "set for this task".into(), rule);
         }
         // An agent may yet get its check and its worktree from the project file.
-        if self.options().prove == Some(true) && self.agent.is_none() && !self.proves() {
+        if self.options.prove == Some(true) && self.agent.is_none() && !self.proves() {
             let rule = "it repeats the check in fresh worktrees, so give a check and a worktree";
             return refused("prove", "set for this task".into(), rule);
         }
@@ -561,14 +538,12 @@ impl TaskSettings {
 
     /// Visits the check, retry and setup commands, and those in the task's options.
     pub(crate) fn each_command(&self, mut each: impl FnMut(&[String])) {
-        commands!(self, self.options(), as_ref).for_each(|(argv, _)| each(argv));
+        commands!(self, self.options.clone(), as_ref).for_each(|(argv, _)| each(argv));
     }
 
     /// As [`each_command`](Self::each_command). `each` also gets whether the worker fills placeholders in the command.
     pub(crate) fn edit_commands(&mut self, mut each: impl FnMut(&mut [String], bool)) {
-        let mut options = self.options();
-        commands!(self, options, as_mut).for_each(|(argv, is_filled)| each(argv, is_filled));
-        self.set_options(&options);
+        commands!(self, self.options, as_mut).for_each(|(argv, is_filled)| each(argv, is_filled));
     }
 
     /// The command that prepares the task's worktree.
@@ -593,9 +568,9 @@ impl TaskSettings {
     /// Takes over what `new` sets. The other settings stay, and so do the start times.
     #[must_use]
     pub fn changed_by(self, new: TaskSettings) -> TaskSettings {
-        let (mut env, mut parameter_env) = (self.env, self.parameter_env);
-        parameter_env.retain(|name, _| !new.env.contains_key(name));
-        carrier::merge(&mut parameter_env, &new.parameter_env);
+        let mut notes = self.notes;
+        notes.row_env.retain(|name, _| !new.env.contains_key(name));
+        let mut env = self.env;
         env.extend(new.env);
         TaskSettings {
             name: new.name.or(self.name),
@@ -610,7 +585,8 @@ impl TaskSettings {
             contract: new.contract.or(self.contract),
             notify: new.notify.or(self.notify),
             env,
-            parameter_env,
+            notes,
+            options: self.options.changed_by(&new.options),
             when: new.when,
             ..self
         }
@@ -649,10 +625,6 @@ pub(crate) fn is_name(name: &str) -> bool {
         && name.chars().count() <= 100
 }
 
-/// The earlier name of `TaskSettings`.
-#[deprecated(since = "0.2.0", note = "use `TaskSettings`")]
-pub type RunSettings = TaskSettings;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -662,7 +634,11 @@ mod tests {
         let settings = TaskSettings {
             studio: None,
             batch: Some("b".into()),
-            parameter_env: [("LR".to_string(), "0.1".to_string())].into(),
+            notes: TaskNotes {
+                row_env: [("LR".to_string(), "0.1".to_string())].into(),
+                ..TaskNotes::default()
+            },
+            options: TaskOptions { merge: true, cpus: Some(2), ..TaskOptions::default() },
             cwd: Some("/tmp/é".into()),
             env: [("A".to_string(), "b\n".to_string())].into(),
             timeout: Some(1.5),
@@ -693,6 +669,20 @@ mod tests {
         assert_eq!(TaskSettings::parse(&settings.text()).unwrap(), settings);
         assert_eq!(TaskSettings::default().text(), "{}");
         assert!(TaskSettings::parse(r#"{"of_a_later_version": 5}"#).is_err());
+    }
+
+    #[test]
+    fn notes_and_options_keep_their_stored_form() {
+        let stored = r#"{"batch": "b", "parameter_env": {"LR": "0.1", "changed=": "{\"$N\": {\"original\": \"0a1b2c3d\", \"text\": \"N=2\"}}", "project_check=": ""}, "merge": true, "repair": {"task": "t"}}"#;
+        let mut settings = TaskSettings::parse(stored).unwrap();
+        assert_eq!(settings.row_variables(), ["LR", "N"]);
+        assert_eq!(settings.changes().as_deref(), Some("N=2"));
+        assert!(settings.notes.has_project_check && settings.options.merge);
+        assert_eq!(settings.options.repair.take().unwrap().task, "t");
+
+        settings.notes.is_held = true;
+        settings.mark_copied(["LR"]);
+        assert_eq!(settings.text(), stored.replace(r#", "repair": {"task": "t"}"#, ""));
     }
 
     #[test]

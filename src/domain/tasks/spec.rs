@@ -250,7 +250,7 @@ impl Spec {
             && self.cwd.as_ref().is_some_and(|cwd| settings.cwd.as_ref() != Some(cwd))
         {
             worktree.origin = None;
-            settings.set_options(&TaskOptions { source: None, ..settings.options() });
+            settings.options.source = None;
         }
         set(&mut settings.cwd, &self.cwd);
         set(&mut settings.account, &self.account);
@@ -261,15 +261,12 @@ impl Spec {
         let retry_command = self.retry_command.as_ref().filter(|words| !words.is_empty());
         set(&mut settings.retry_command, &retry_command.map(Words::argv));
         self.env.iter().flatten().for_each(|(name, value)| settings.set_variable(name, value));
-        let mut options = settings.options().with(self);
+        settings.options = std::mem::take(&mut settings.options).with(self);
         if let Some(count) = self.max_failures {
             let is_agent =
                 self.agent.is_some() || self.access.is_some() || settings.agent.is_some();
-            options.has_max_failures = is_agent && count == DEFAULT_MAX_FAILURES;
+            settings.options.has_max_failures = is_agent && count == DEFAULT_MAX_FAILURES;
         }
-        // Checked before it is carried as JSON, which would drop a NaN.
-        options.check()?;
-        settings.set_options(&options);
 
         let at = |field, time: &Option<Time>| {
             time.as_ref().map(|time| time.resolve(field, now, zone)).transpose()
@@ -278,7 +275,7 @@ impl Spec {
         set(&mut settings.when.expires, &at("expires", &self.expires)?);
         set(&mut settings.when.priority, &self.rank()?);
         if self.hold == Some(true) {
-            settings.hold();
+            settings.notes.is_held = true;
         }
 
         let mut limits = settings.limits.unwrap_or_default();
@@ -405,9 +402,9 @@ impl Spec {
         let timeout = old.check.as_ref().map_or(default, |check| check.timeout);
         let given = argv.as_ref().or(new.check.as_ref().map(|check| &check.argv));
         if given.is_some() && self.has_project_check {
-            settings.mark_project_check();
+            settings.notes.has_project_check = true;
         } else if given.is_some_and(|argv| old.check.as_ref().is_none_or(|it| it.argv != *argv)) {
-            settings.unmark_project_check();
+            settings.notes.has_project_check = false;
         }
         let mut contract = Contract {
             files: if new.files.is_empty() { old.files } else { new.files },
@@ -529,7 +526,7 @@ impl TaskOptions {
         let may_stack = spec.merge != Some(false) && spec.squash != Some(false);
         let stack = spec.stack.unwrap_or(self.stack) && may_stack;
         TaskOptions {
-            network: spec.network.clone().or(self.network),
+            network: spec.network.as_ref().map(Network::normalized).or(self.network),
             no_prepare: spec.no_prepare.unwrap_or(self.no_prepare),
             merge: stack || spec.merge.unwrap_or(self.merge),
             squash: stack || spec.squash.unwrap_or(self.squash),

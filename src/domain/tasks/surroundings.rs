@@ -10,12 +10,12 @@ type Setting = (&'static str, fn(&TaskSettings) -> Option<String>);
 
 const SETTINGS: [Setting; 11] = [
     ("--gpus", |it| it.gpus.filter(|count| *count > 0).map(|count| count.to_string())),
-    ("--cpus", |it| it.options().cpus.map(|count| count.to_string())),
-    ("--mem", |it| it.options().mem.map(memory_in_words)),
+    ("--cpus", |it| it.options.cpus.map(|count| count.to_string())),
+    ("--mem", |it| it.options.mem.map(memory_in_words)),
     ("--timeout", |it| it.timeout.map(length_in_words)),
-    ("--host", |it| it.options().on_host),
+    ("--host", |it| it.options.on_host.clone()),
     ("--worktree", |it| it.worktree.as_ref().map(|_| "on".into())),
-    ("--metric", |it| Some(it.options().metric.join(" ")).filter(|all| !all.is_empty())),
+    ("--metric", |it| Some(it.options.metric.join(" ")).filter(|all| !all.is_empty())),
     ("--expect-json", |it| it.contract.as_ref()?.json.as_ref().map(|_| "on".into())),
     ("directory", |it| it.cwd.clone()),
     ("virtual environment", |it| variable(it, "VIRTUAL_ENV")),

@@ -277,10 +277,3 @@ impl<S> TransitionResult<S> {
     }
 }
 
-/// The earlier name of `Precondition`.
-#[deprecated(since = "0.2.0", note = "use `Precondition`")]
-pub type Guard = Precondition;
-
-/// The earlier name of `TransitionResult`.
-#[deprecated(since = "0.2.0", note = "use `TransitionResult`")]
-pub type Outcome<S = Status> = TransitionResult<S>;

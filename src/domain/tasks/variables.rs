@@ -1,22 +1,18 @@
 //! Lets a retry check a task's variables after their values are erased.
 //!
-//! The stored settings have a placeholder for each value, which earlier releases ignore. It is `***` for a value that was copied
+//! The stored settings have a placeholder for each value. It is `***` for a value that was copied
 //! from the submitter's shell, and `***SALT:HASH` for one that was spelled out. The hash is short, since it only has to catch an
 //! accident. A harmless setting is stored as it is, or as `***=VALUE` if it was copied. A value that was spelled out, equalled
 //! the shell's and does not look secret has `***~HASH`: it counts as copied, but a retry can warn that it has changed.
 
 use sha2::{Digest, Sha256};
 
+use super::notes::Copied;
 use super::settings::TaskSettings;
 use crate::domain::text::secret::{HIDDEN, is_secret, masked};
 
-/// Prefixes of entries in `parameter_env`, since `TaskSettings` cannot gain a field. These entries are never stored.
-const COPIED: &str = "=copied=";
-const REFILLED: &str = "=refilled=";
-/// The value of a [`COPIED`] entry whose variable gets a fingerprint, and the start of that fingerprint.
+/// The start of a fingerprint.
 const COMPARED: &str = "***~";
-/// The value of a [`REFILLED`] entry whose variable had another fingerprint.
-const CHANGED: &str = "changed";
 
 /// The variables whose values are kept, besides empty ones and those that end with `_THREADS`. docs/reference/configuration.md lists them.
 const HARMLESS: [&str; 12] = [
@@ -46,8 +42,8 @@ impl TaskSettings {
     /// Notes that these variables have the values of the submitter's shell, so a retry may take newer ones from its own.
     #[doc(hidden)]
     pub fn mark_copied(&mut self, names: impl IntoIterator<Item: AsRef<str>>) {
-        let marks = names.into_iter().map(|name| [COPIED, name.as_ref()].concat());
-        self.parameter_env.extend(marks.map(|mark| (mark, String::new())));
+        let marks = names.into_iter().map(|name| (name.as_ref().to_owned(), Copied::Hidden));
+        self.notes.copied.extend(marks);
     }
 
     /// Does that for each variable that was spelled out with the shell's own value, as by `--env TOKEN=$TOKEN`.
@@ -56,18 +52,18 @@ impl TaskSettings {
             in_shell(name).as_ref() == Some(value)
                 && !is_harmless(name, value)
                 && !self.is_copied(name)
-                && self.refilled().all(|(refilled, _)| refilled != *name)
+                && !self.notes.refilled.contains_key(*name)
         };
         let mark = |(name, value): (&String, &String)| {
             let is_compared = !is_secret(name) && masked(value) == *value;
-            ([COPIED, name].concat(), if is_compared { COMPARED.into() } else { String::new() })
+            (name.clone(), if is_compared { Copied::Fingerprinted } else { Copied::Hidden })
         };
         let marks: Vec<_> = self.env.iter().filter(is_equal).map(mark).collect();
-        self.parameter_env.extend(marks);
+        self.notes.copied.extend(marks);
     }
 
     pub(crate) fn is_copied(&self, name: &str) -> bool {
-        self.parameter_env.contains_key(&[COPIED, name].concat())
+        self.notes.copied.contains_key(name)
     }
 
     /// Recovers those notes from the placeholders of settings that were just read. Returns the variables that have no value there.
@@ -78,10 +74,10 @@ impl TaskSettings {
                 *value = kept.into();
                 copied.push(name.clone());
             } else if value.starts_with(COMPARED) {
-                self.parameter_env.insert([COPIED, name].concat(), COMPARED.into());
+                self.notes.copied.insert(name.clone(), Copied::Fingerprinted);
                 erased.push(name.clone());
             } else if !is_harmless(name, value) {
-                let is_copied = value == HIDDEN && !self.parameter_env.contains_key(name);
+                let is_copied = value == HIDDEN && !self.notes.row_env.contains_key(name);
                 copied.extend(is_copied.then(|| name.clone()));
                 erased.push(name.clone());
             }
@@ -92,10 +88,9 @@ impl TaskSettings {
 
     /// Sets a variable to a value that was spelled out.
     pub(crate) fn set_variable(&mut self, name: &str, value: &str) {
-        self.parameter_env.retain(|key, kept| match key.rsplit_once('=') {
-            Some((mark, marked)) => mark.is_empty() || marked != name,
-            None => key != name || kept == value,
-        });
+        self.notes.copied.remove(name);
+        self.notes.refilled.remove(name);
+        self.notes.row_env.retain(|key, kept| key != name || kept == value);
         self.env.insert(name.into(), value.into());
     }
 
@@ -103,12 +98,11 @@ impl TaskSettings {
     pub(crate) fn seal(&mut self, task_id: &str) {
         let salt = self.batch.as_deref().unwrap_or(task_id);
         for (name, value) in &mut self.env {
-            let copied = self.parameter_env.get(&[COPIED, name].concat());
-            *value = match (copied.map(String::as_str), is_harmless(name, value)) {
-                _ if self.parameter_env.contains_key(name) => HIDDEN.into(),
+            *value = match (self.notes.copied.get(name), is_harmless(name, value)) {
+                _ if self.notes.row_env.contains_key(name) => HIDDEN.into(),
                 (Some(_), true) => format!("{HIDDEN}={value}"),
-                (Some(COMPARED), false) => fingerprint(name, value),
-                (Some(_), false) => HIDDEN.into(),
+                (Some(Copied::Fingerprinted), false) => fingerprint(name, value),
+                (Some(Copied::Hidden), false) => HIDDEN.into(),
                 (None, true) => continue,
                 (None, false) => placeholder(salt, name, value),
             };
@@ -127,7 +121,7 @@ impl TaskSettings {
 
     /// Whether an ended task was given this value. Returns `None` unless some value was spelled out for the variable.
     pub(crate) fn was_given(&self, name: &str, value: &str) -> Option<bool> {
-        if let Some(parameter) = self.parameter_env.get(name) {
+        if let Some(parameter) = self.notes.row_env.get(name) {
             return Some(parameter == value);
         }
         let stored = self.env.get(name).filter(|_| !self.is_copied(name))?;
@@ -163,19 +157,16 @@ impl TaskSettings {
         }
         let old = self.env.insert(name.into(), value.into()).unwrap_or_default();
         let is_changed = old.starts_with(COMPARED) && old != fingerprint(name, value);
-        let mark = if is_changed { CHANGED } else { "" };
-        self.parameter_env.insert([REFILLED, name].concat(), mark.into());
+        self.notes.refilled.insert(name.into(), is_changed);
         true
     }
 
     /// The variables that [`refill`](Self::refill) has set, each with whether it is known to have changed.
     pub(crate) fn refilled(&self) -> impl Iterator<Item = (&str, bool)> {
-        let marks = self.parameter_env.iter();
-        marks.filter_map(|(key, mark)| Some((key.strip_prefix(REFILLED)?, mark == CHANGED)))
+        self.notes.refilled.iter().map(|(name, is_changed)| (name.as_str(), *is_changed))
     }
 }
 
-/// It has no colon, so earlier releases accept any value for it.
 fn fingerprint(name: &str, value: &str) -> String {
     let hash = Sha256::digest([name, value].join("\0"));
     format!("{COMPARED}{:02x}{:02x}", hash[0], hash[1])

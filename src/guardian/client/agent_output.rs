@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use super::{AttemptDir, LogPiece, LogStream, TaskDir};
-use crate::agents::{Agent, Summary, compat, is_heartbeat};
+use crate::agents::{Agent, Summary, is_heartbeat, named_session};
 use crate::process::disk;
 
 /// The file that names the format of the output. Readers may have another configuration than the worker.
@@ -47,7 +47,7 @@ impl AttemptDir {
     pub(crate) fn session(&self) -> Option<String> {
         let beginning = self.beginning_of(LogStream::Stdout, BEGINNING).ok()?;
         let summary = Summary::of(self.agent(), &beginning, "");
-        summary.session().map(str::to_owned).or_else(|| compat::session(&beginning))
+        summary.session().map(str::to_owned).or_else(|| named_session(&beginning))
     }
 
     /// Whether an agent could not resume an earlier session.

@@ -101,7 +101,7 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
     let (mut warnings, mut checked, mut with_trees) = (Vec::new(), HashSet::new(), Vec::new());
     for (index, task) in tasks.iter().enumerate() {
         let has_tree = task.settings.worktree.is_some();
-        let options = task.settings.options();
+        let options = &task.settings.options;
         let host = (options.on_host, options.cpus, options.mem);
         // Each check may run git.
         if checked.insert((&task.app.action_kind, &task.settings.cwd, has_tree, host)) {

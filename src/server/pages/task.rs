@@ -327,7 +327,7 @@ fn facts(detail: &TaskDetail, whole: &WholeTask) -> Html {
             @if let Some(timeout) = timeout {
                 dt { "Timeout" } dd.num { (length(timeout)) @if let Some(at) = stops { ", at " (short_time(at)) } }
             }
-            @for (name, value) in settings.iter().flat_map(|settings| settings.options().given()).filter(|(name, _)| !INTERNAL_OPTIONS.contains(&name.as_str())) {
+            @for (name, value) in settings.iter().flat_map(|settings| settings.options.given()).filter(|(name, _)| !INTERNAL_OPTIONS.contains(&name.as_str())) {
                 dt { (name) } dd { code { (harmless(&value.to_string())) } }
             }
             @if let Some(seconds) = task.usage.cpu_seconds { dt { "CPU time" } dd.num { (length(seconds)) } }

@@ -1,19 +1,14 @@
-//! Stores and names of earlier releases.
+//! Opens stores of earlier formats.
 
 pub(super) mod format1;
 mod in_use;
 pub(super) mod stand_ins;
 
-use std::ops::Deref;
-
 use diesel::connection::SimpleConnection;
 use diesel::migration::CREATE_MIGRATIONS_TABLE;
-use ref_cast::RefCast;
 
 use super::engine::AnyConn;
 use super::migrations::DIESEL_TABLE;
-use super::rows::Event;
-use crate::domain::compat::RunId;
 use crate::store::prelude::*;
 
 /// A version that no release knows. It sorts before a host's migrations, so `diesel migration revert` still finds the host's latest.
@@ -31,14 +26,5 @@ pub(super) fn lock_out_old_releases(conn: &mut AnyConn) -> QueryResult<()> {
             "DO $$ BEGIN {insert}; EXCEPTION WHEN insufficient_privilege THEN NULL; END $$"
         )),
         AnyConn::Sqlite(c) => c.batch_execute(&insert),
-    }
-}
-
-#[doc(hidden)]
-impl Deref for Event {
-    type Target = RunId;
-
-    fn deref(&self) -> &RunId {
-        RunId::ref_cast(&self.task_id)
     }
 }

@@ -91,7 +91,7 @@ fn commits_of_tasks(conn: &mut AnyConn) -> QueryResult<Vec<String>> {
         for settings in
             settings_of(ids.to_vec()).run(conn)?.into_values().flat_map(|it| it.settings)
         {
-            let TaskOptions { source, base_tip, .. } = settings.options();
+            let TaskOptions { source, base_tip, .. } = settings.options;
             commits.extend(source.and_then(|it| Some(it.continuation?.head)));
             commits.extend(base_tip);
             commits.extend(settings.worktree.and_then(|it| Some(it.origin?.commit)));

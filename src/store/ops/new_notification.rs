@@ -154,10 +154,10 @@ fn facts_at_end(task: &Run, settings: &TaskSettings, tree: Option<&Worktree>) ->
         _ => Location::NoBranch,
     };
     facts.is_empty = tree.is_some_and(|tree| tree.stat.files == 0);
-    if settings.options().merge && facts.turn.is_good() && facts.location == Location::OwnBranch {
+    if settings.options.merge && facts.turn.is_good() && facts.location == Location::OwnBranch {
         facts.unfinished = Some(Unfinished { role: Role::Merge, is_running: false });
     }
-    let is_in_merge_queue = task.is_merge() || settings.options().repair.is_some();
+    let is_in_merge_queue = task.is_merge() || settings.options.repair.is_some();
     if is_in_merge_queue && matches!(facts.turn, TurnOutcome::Failed | TurnOutcome::CheckFailed) {
         facts.location = Location::OwnBranch;
         facts.merge = MergeOutcome::Stopped;

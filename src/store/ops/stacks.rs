@@ -234,7 +234,7 @@ fn merge_limits(conn: &mut AnyConn, task_ids: Vec<String>) -> QueryResult<Vec<(S
     let mut limits = Vec::new();
     for (id, stored) in settings_of(task_ids).run(conn)? {
         if let Ok(settings) = stored.settings
-            && settings.options().merge
+            && settings.options.merge
             && let Some(origin) = settings.worktree.and_then(|tree| tree.origin)
         {
             limits.push((id, limit_name(&origin.repository, base_branch(&origin.name))));

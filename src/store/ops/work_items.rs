@@ -137,7 +137,7 @@ fn add_items(
         {
             item.spent.include(&facts.spent);
             item.is_agent |= facts.settings.agent.is_some();
-            item.prompts.extend(facts.settings.options().repair.is_none().then_some(task));
+            item.prompts.extend(facts.settings.options.repair.is_none().then_some(task));
         }
         let item = Arc::new(item);
         items.extend(turns.of(&id).map(|turn| (turn.clone(), Arc::clone(&item))));
@@ -158,7 +158,7 @@ pub(crate) fn resumed_totals(task_ids: Vec<String>) -> impl Query<Output = HashM
             {
                 total.include(&facts.spent);
                 count += 1;
-                if let Some(parent) = facts.settings.options().resumes.and(task.chain_parent_id) {
+                if let Some(parent) = facts.settings.options.resumes.as_ref().and(task.chain_parent_id) {
                     next = find_task(parent).run(conn)?;
                     // The report lists a task that has simply completed on its own line.
                     next = next.filter(|parent| {

@@ -108,7 +108,7 @@ impl Needs {
             is_sandboxed: settings.access() == Some(Access::Edit),
             has_network: settings.network() != Network::Off,
             isolation: settings.isolation(),
-            exposed: settings.options().exposed(),
+            exposed: settings.options.exposed(),
             // An agent or a check must never run the code of the checkout.
             prefers_data: settings.access().is_none() && settings.check_line().is_none(),
             explicit: settings.env.keys().cloned().collect(),

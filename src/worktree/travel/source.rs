@@ -121,7 +121,7 @@ pub(crate) fn left_behind(checkout: &str, settings: &TaskSettings) -> Result<Vec
     let ignored: Vec<&Path> = fields(&ignored).map(Path::new).collect();
     let setup = settings.setup().map(|argv| argv.join(" "));
     let installed = ignored.iter().filter(|path| DEPENDENCIES.iter().any(|it| path.ends_with(it)));
-    let is_borrowed = setup.is_none() && !settings.options().no_prepare;
+    let is_borrowed = setup.is_none() && !settings.options.no_prepare;
     if let Some(names) = listed(installed.map(|path| path.display())).filter(|_| is_borrowed) {
         notes.push(format!(
             "your dependencies in {names} stay here, and the task has no setup command to install them; give one with --setup, or in a .leasehold.toml that `leasehold init` has approved"

@@ -58,10 +58,10 @@ async fn after_task(
     ending: &mut Ending,
 ) -> Option<Sequel> {
     let task =
-        read_task(services, &record.task_id).await.filter(|it| it.settings.options().merge)?;
+        read_task(services, &record.task_id).await.filter(|it| it.settings.options.merge)?;
     let result =
         result_of(services, &record.tree_id).await.filter(|it| it.work.branch.is_some())?;
-    let repaired = task.settings.options().repair.map(|old| MergeRequest {
+    let repaired = task.settings.options.repair.as_deref().cloned().map(|old| MergeRequest {
         task: record.task_id.clone(),
         is_restored: false,
         ..old
@@ -169,7 +169,7 @@ async fn after_merge(
 
 async fn is_stacked(services: &Services, attempt: &Attempt) -> bool {
     let stored = services.read(|| find_settings(attempt.task_id.clone())).await;
-    stored.is_some_and(|stored| stored.settings.is_ok_and(|settings| settings.options().stack))
+    stored.is_some_and(|stored| stored.settings.is_ok_and(|settings| settings.options.stack))
 }
 
 /// Whether the work has a session, in which the user has not replied meanwhile.

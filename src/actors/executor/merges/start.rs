@@ -46,7 +46,7 @@ pub(in crate::actors::executor) async fn session(
         result_of(services, settings.reply_to()?).await?;
     Some(Session {
         foundations: foundations_of(services, &work.task_id).await,
-        is_repair: settings.options().repair.is_some(),
+        is_repair: settings.options.repair.is_some(),
         is_discarded,
         base_branch,
         work,
@@ -82,7 +82,7 @@ pub(in crate::actors::executor) async fn check_repository(
     settings: &TaskSettings,
     checkout: &str,
 ) -> Result<(), LaunchFailure> {
-    let options = settings.options();
+    let options = &settings.options;
     let wanted =
         options.merge_repository.filter(|_| options.merge && settings.reply_to().is_none());
     if wanted.is_none() || in_repository(checkout, Repository::identity).await.ok() == wanted {
@@ -130,7 +130,7 @@ pub(in crate::actors::executor) async fn plan(
         stacked.extend(services.read(watched_results).await.into_iter().map(|it| it.task_id));
     }
     let checkout = tree.repository.clone();
-    let options = settings.options();
+    let options = &settings.options;
     let build = move |companions| {
         Repository::open(&checkout, path.as_deref())?.candidate(
             request,
@@ -234,14 +234,14 @@ async fn checks(
     let setup =
         own.setup().or_else(|| others.find_map(TaskSettings::setup)).map(<[String]>::to_vec);
     // Every check runs the tests of all tasks, and so needs what any of those may see.
-    let mut exposed = own.options().exposed();
+    let mut exposed = own.options.exposed();
     held.iter()
         .flat_map(|(_, settings)| settings)
-        .for_each(|it| exposed.add(it.options().exposed()));
+        .for_each(|it| exposed.add(it.options.exposed()));
     // The code of a client's reply stays in the merged branch, so its bound holds for later merges too. A merge that somebody
     // has asked for was authorized then.
     let bounds = held.iter().flat_map(|(_, settings)| settings).chain([&*own]);
-    let min_isolation = bounds.filter_map(|it| it.options().min_isolation).max();
+    let min_isolation = bounds.filter_map(|it| it.options.min_isolation).max();
     let min_isolation = min_isolation.filter(|_| candidate.request.accepted.is_none());
     for (id, settings) in held {
         has_isolated_work |= settings.as_ref().is_some_and(|it| it.isolation() != Isolation::Off);

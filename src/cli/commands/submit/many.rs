@@ -238,7 +238,7 @@ impl Many<'_> {
         };
         limits::make_missing(queue, tasks).await?;
         let is_new = |settings: &&TaskSettings| {
-            settings.options().on_host.is_some_and(|host| self.hosts.insert(host))
+            settings.options.on_host.clone().is_some_and(|host| self.hosts.insert(host))
         };
         warn_of_hosts(queue, tasks.iter().map(|task| &task.settings).filter(is_new)).await;
         if !self.has_held && tasks.iter().any(|task| task.settings.is_held()) {
@@ -417,12 +417,11 @@ fn add_defaults(
     file.check
         .take_if(|_| settings.contract.as_ref().is_some_and(|contract| contract.check.is_some()));
     file.setup.take_if(|_| settings.worktree.as_ref().is_none_or(|tree| tree.setup.is_some()));
-    file.network.take_if(|_| {
-        settings.options().network.is_some() || settings.access() != Some(Access::Edit)
-    });
-    file.isolate.take_if(|_| settings.options().isolate.is_some());
-    file.prove.take_if(|_| settings.options().prove.is_some() || settings.worktree.is_none());
-    file.parallel_checks.take_if(|_| settings.options().parallel_checks.is_some());
+    file.network
+        .take_if(|_| settings.options.network.is_some() || settings.access() != Some(Access::Edit));
+    file.isolate.take_if(|_| settings.options.isolate.is_some());
+    file.prove.take_if(|_| settings.options.prove.is_some() || settings.worktree.is_none());
+    file.parallel_checks.take_if(|_| settings.options.parallel_checks.is_some());
     settings.permitted |= is_private && (file.check.is_some() || file.setup.is_some());
     Ok(file.apply(settings, SystemClock.now(), &TimeZone::UTC)?)
 }
@@ -461,7 +460,7 @@ fn place_agents(queue: &Queue, tasks: &mut [NewTask]) -> Result<Vec<Snapshot>, F
             &kind.name,
             access.map(Access::as_str),
             task.settings.network() == Network::Off,
-            task.settings.options().merge,
+            task.settings.options.merge,
         )) {
             let said = Said::of(&StateOption::default(), &task.settings);
             warn_if_unchecked(&task.settings, &said);

@@ -30,7 +30,7 @@ impl NewBatch {
         }
         let is_variable =
             |name: &str| self.template.settings.env.contains_key(name) || is_inherited(name);
-        let fields = self.fields().ok().filter(|_| !self.template.settings.options().trust_values);
+        let fields = self.fields().ok().filter(|_| !self.template.settings.options.trust_values);
         shared
             .into_iter()
             .chain(Template::warnings(&fields.unwrap_or_default(), &self.parameters))

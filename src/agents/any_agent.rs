@@ -1,47 +1,12 @@
-//! The functions that were released in `domain::agent`. Each recognizes the output of any agent.
-
-use jiff::tz::TimeZone;
+//! Reads output without knowing which agent has written it.
 
 use super::event::Event;
 use super::lines::events;
-use super::{Summary, UsageLimit};
-use crate::domain::ending::Cost;
 use crate::domain::harmless::uncoloured;
 use crate::domain::markdown::prose;
 
-/// Finds the last answer that a usage limit is reached, in the output of an attempt that has failed. Plain words count only if
-/// `is_agent`, since other programs may print such words, too. `now` is in Unix seconds.
-///
-/// ```
-/// use leasehold::domain::agent::usage_limit;
-/// let event = r#"{"type":"rate_limit_event","rate_limit_info":{"status":"rejected","resetsAt":1778565600}}"#;
-/// let limit = usage_limit(event, false, 1778560000.0, &jiff::tz::TimeZone::UTC).unwrap();
-/// assert_eq!(limit.until, Some(1778565600.0));
-/// ```
-pub fn usage_limit(output: &str, is_agent: bool, now: f64, zone: &TimeZone) -> Option<UsageLimit> {
-    Summary::of(None, output, "").usage_limit(is_agent, now, zone)
-}
-
-/// Finds what an attempt has cost: the last event of each session has its sums.
-///
-/// ```
-/// use leasehold::domain::agent::cost;
-/// let events = r#"{"type":"result","total_cost_usd":0.25,"usage":{"input_tokens":7,"cache_read_input_tokens":3,"output_tokens":5}}"#;
-/// let cost = cost(events).unwrap();
-/// assert_eq!((cost.input_tokens, cost.output_tokens, cost.usd), (10, 5, Some(0.25)));
-/// ```
-pub fn cost(output: &str) -> Option<Cost> {
-    Summary::of(None, output, "").cost(None)
-}
-
-/// Finds the session of an agent, which another attempt can resume.
-///
-/// ```
-/// use leasehold::domain::agent::session;
-/// assert_eq!(session(r#"{"type":"thread.started","thread_id":"t-1"}"#).as_deref(), Some("t-1"));
-/// assert_eq!(session(r#"{"type":"system","subtype":"init","session_id":"s-1"}"#).as_deref(), Some("s-1"));
-/// ```
-pub fn session(output: &str) -> Option<String> {
+/// Finds a session that another attempt can resume.
+pub(crate) fn named_session(output: &str) -> Option<String> {
     // Any program can name its session this way, also one without a format.
     output.lines().filter(|line| line.starts_with('{')).find_map(|line| {
         let event: serde_json::Value = serde_json::from_str(line).ok()?;
@@ -50,26 +15,7 @@ pub fn session(output: &str) -> Option<String> {
     })
 }
 
-/// Whether an agent reports that it cannot resume its session.
-///
-/// ```
-/// use leasehold::domain::agent::is_session_lost;
-/// assert!(is_session_lost("No conversation found with session ID: s-1"));
-/// assert!(is_session_lost("Error: no rollout found for thread id t-1"));
-/// assert!(!is_session_lost(r#"{"type":"assistant","text":"No conversation found with session ID: s-1"}"#));
-/// ```
-pub fn is_session_lost(output: &str) -> bool {
-    Summary::of(None, output, "").has_lost_session()
-}
-
 /// What an agent says in one line of its output, without the JSON around it.
-///
-/// ```
-/// use leasehold::domain::agent::said;
-/// let line = r#"{"type":"result","is_error":true,"result":"Please run /login"}"#;
-/// assert_eq!(said(line).as_deref(), Some("Please run /login"));
-/// assert_eq!(said("{}"), None);
-/// ```
 pub fn said(line: &str) -> Option<String> {
     let text = match events(None, line)?.pop()? {
         Event::Text(text) | Event::Finished(Some(text)) => prose(&text),
@@ -80,27 +26,28 @@ pub fn said(line: &str) -> Option<String> {
     text.lines().last().map(str::to_owned)
 }
 
-/// Whether the last event says that the agent has failed.
-///
-/// ```
-/// use leasehold::domain::agent::has_failed;
-/// assert!(has_failed(r#"{"type":"turn.failed","error":{"message":"no"}}"#));
-/// assert!(!has_failed(r#"{"type":"result","is_error":false}"#));
-/// ```
-pub fn has_failed(output: &str) -> bool {
-    Summary::of(None, output, "").has_failed()
-}
-
 #[cfg(test)]
 mod tests {
+    use jiff::tz::TimeZone;
+
     use super::*;
+    use crate::agents::{Summary, UsageLimit};
+    use crate::domain::ending::Cost;
 
     /// 2026-11-05 12:00 in UTC.
     const NOON: f64 = 1_793_880_000.0;
     const HOUR: f64 = 3600.0;
 
+    fn summary(output: &str) -> Summary {
+        Summary::of(None, output, "")
+    }
+
+    fn usage_limit(output: &str, is_agent: bool) -> Option<UsageLimit> {
+        summary(output).usage_limit(is_agent, NOON, &TimeZone::UTC)
+    }
+
     fn found(output: &str) -> Option<UsageLimit> {
-        usage_limit(output, true, NOON, &TimeZone::UTC)
+        usage_limit(output, true)
     }
 
     #[test]
@@ -129,7 +76,7 @@ mod tests {
             let left = until.map(|until| (until - NOON) / HOUR);
             let is_right = left.zip(hours).map_or(left == hours, |(a, b)| (a - b).abs() < 0.001);
             assert!(is_right, "{words}: {left:?}");
-            assert_eq!(usage_limit(words, false, NOON, &TimeZone::UTC), None, "another program");
+            assert_eq!(usage_limit(words, false), None, "another program");
         }
         for words in ["rate limit exceeded", "the limit of the function", "resets 3pm"] {
             assert_eq!(found(words), None, "{words}");
@@ -156,7 +103,7 @@ mod tests {
         let talk = r#"{"type":"item.completed","item":{"text":"You've hit your usage limit. Try again at 3 PM."}}"#;
         assert_eq!(found(talk), None);
         let failed = r#"{"type":"turn.failed","error":{"message":"You've hit your usage limit. To get more access now, send a request to your admin or try again at 12:16 PM."}}"#;
-        let limit = usage_limit(failed, false, NOON, &TimeZone::UTC).unwrap();
+        let limit = usage_limit(failed, false).unwrap();
         assert_eq!(limit.until, Some(NOON + 17.0 * 60.0));
     }
 
@@ -165,8 +112,30 @@ mod tests {
         let codex = "{\"type\":\"turn.completed\",\"usage\":{\"input_tokens\":5,\"cached_input_tokens\":4,\"output_tokens\":1}}\n\
                      {\"type\":\"turn.completed\",\"usage\":{\"input_tokens\":9,\"cached_input_tokens\":4,\"output_tokens\":2}}\n";
         let expected = Cost { input_tokens: 9, output_tokens: 2, usd: None, is_of_session: true };
-        assert_eq!(cost(codex), Some(expected));
-        assert_eq!(cost("{\"type\":\"result\"}\nno json {"), None);
-        assert_eq!(session("{\"session_id\":\"--help\"}"), None);
+        assert_eq!(summary(codex).cost(None), Some(expected));
+        assert_eq!(summary("{\"type\":\"result\"}\nno json {").cost(None), None);
+    }
+
+    #[test]
+    fn any_program_can_name_its_session() {
+        for line in [r#"{"thread_id":"s-1"}"#, r#"{"type":"system","session_id":"s-1"}"#] {
+            assert_eq!(named_session(line).as_deref(), Some("s-1"));
+        }
+        assert_eq!(named_session(r#"{"session_id":"--help"}"#), None);
+    }
+
+    #[test]
+    fn a_session_is_lost_only_if_the_agent_itself_reports_it() {
+        let lost = "No conversation found with session ID: s-1";
+        assert!(summary(lost).has_lost_session());
+        assert!(summary("Error: no rollout found for thread id t-1").has_lost_session());
+        assert!(!summary(&format!(r#"{{"type":"assistant","text":"{lost}"}}"#)).has_lost_session());
+    }
+
+    #[test]
+    fn an_event_is_shown_without_its_json() {
+        let line = r#"{"type":"result","is_error":true,"result":"Please run /login"}"#;
+        assert_eq!(said(line).as_deref(), Some("Please run /login"));
+        assert_eq!(said("{}"), None);
     }
 }
