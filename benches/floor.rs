@@ -12,12 +12,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use leasehold::clock::{Clock, SystemClock};
 use leasehold::diesel::connection::SimpleConnection;
 use leasehold::diesel::{
     Connection, PgConnection, QueryableByName, RunQueryDsl, SqliteConnection, sql_query,
 };
-use leasehold::domain::allow::AllowList;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::allow::AllowList;
 use leasehold::{Config, NewTask, Queue};
 
 type Measured<T = f64> = Result<T, Box<dyn Error>>;

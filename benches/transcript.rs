@@ -2,7 +2,7 @@
 
 use std::error::Error;
 
-use leasehold::agents::{Agent, Summary, Transcript};
+use leasehold::internal::agents::{Agent, Summary, Transcript};
 
 const BYTES: usize = 1_000_000_000;
 const GOAL_KIB: usize = 64 << 10;

@@ -266,7 +266,6 @@ impl Error {
             Error::Schedule(_) => "schedule",
             Error::Ambiguous { .. } => "ambiguous",
             Error::Store(error) => error.code(),
-            #[expect(deprecated, reason = "the match must be exhaustive")]
         }
     }
 }

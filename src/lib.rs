@@ -28,52 +28,37 @@
 //! [`adr0071`] has the functions of lionagi's ADR-0071. [`client`] has the options and results of the operations of a [`Queue`],
 //! and [`types`] the other types in public signatures.
 //!
-//! Later releases keep every public path, except those in `leasehold::internal`, which only the `leasehold` program may use.
+//! What these pages show is the whole API. A program that uses it keeps working with later versions, unless the changelog has an
+//! upgrade step for it.
 #![warn(missing_docs)]
 
 pub mod actors;
 pub mod adr0071;
-#[doc(hidden)]
-pub mod agents;
+mod agents;
 pub mod client;
-#[doc(hidden)]
-pub mod clock;
-#[doc(hidden)]
-pub mod config;
-#[doc(hidden)]
-pub mod domain;
+mod clock;
+mod config;
+mod domain;
 mod entry;
-#[doc(hidden)]
-pub mod environment;
-#[doc(hidden)]
-pub mod error;
+mod environment;
+mod error;
 mod execution;
 mod gpus;
-#[doc(hidden)]
-pub mod guardian;
-#[doc(hidden)]
-pub mod ids;
+mod guardian;
+mod ids;
 #[doc(hidden)]
 pub mod internal;
 mod isolation;
-#[doc(hidden)]
-pub mod launch;
-#[doc(hidden)]
-pub mod notify;
+mod launch;
+mod notify;
 mod off_thread;
-#[doc(hidden)]
-pub mod process;
-#[doc(hidden)]
-pub mod relocation;
-#[doc(hidden)]
-pub mod report;
+mod process;
+mod relocation;
+mod report;
 mod runner;
-#[doc(hidden)]
-pub mod runtime;
-#[doc(hidden)]
-pub mod store;
-#[doc(hidden)]
-pub mod studio;
+mod runtime;
+mod store;
+mod studio;
 pub mod types;
 mod worktree;
 
@@ -92,8 +77,6 @@ pub use launch::{Adapter, AdapterTask};
 pub use runtime::{Handle, Runtime, RuntimeOptions};
 pub use store::ops::AgentResult;
 pub use store::{Event, Run};
-#[doc(hidden)]
-pub use worktree::preview;
 
 /// The examples of the guide are tests.
 #[cfg(doctest)]

@@ -75,6 +75,8 @@ PATTERNS = [
         rf"src/(?!{MESSAGE_READERS}|.*\btests[./]).*\.rs",
         MATCHED_MESSAGE,
     ),
+    ("Only `internal` is hidden: export the item there", r"src/.*\.rs", r"doc\(hidden\)\](?!\npub mod internal;)"),
+    ("Delete an old name, and give its upgrade step in CHANGELOG.md", r"src/.*\.rs", r"#\[deprecated|\bmod compat\b"),
     ("Nothing is left to be done", r"src/.*\.rs", r"\b(todo|unimplemented|dbg)!"),
     (
         "A page shows text, never HTML from users",

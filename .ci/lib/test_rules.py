@@ -35,6 +35,8 @@ BROKEN = [
     ("debug", OPS, "debug_assert!(is_sorted)"),
     ("typed", OPS, 'if ending.reason.summary.starts_with("exit code") {'),
     ("typed", OPS, 'error.to_string().contains(&format!("limit {name} is full"))'),
+    ("hidden", OPS, "#[doc(hidden)]\npub fn for_the_program() {}"),
+    ("old name", OPS, "#[deprecated]"),
     ("done", OPS, "todo!()"),
     ("HTML", "src/server/pages/a.rs", "Html::from_already_escaped(name)"),
     ("HTML", "src/server/assets/script.js", "row.innerHTML = name"),

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 
 use crate::home::{Home, Killed, installed, timed};
 use crate::{Contestant, Measured, Setup};

@@ -59,8 +59,7 @@ impl StateDb {
     ///
     /// # Errors
     /// A [`StoreError`] if the store cannot be opened.
-    #[doc(hidden)]
-    pub fn open_with(
+    pub(crate) fn open_with(
         url: &StoreUrl,
         mode: Mode,
         config: Config,
@@ -85,8 +84,7 @@ impl StateDb {
     }
 
     /// Calls `test_hook` before each write from now on.
-    #[doc(hidden)]
-    pub fn set_test_hook(&mut self, test_hook: TestHook) {
+    pub(crate) fn set_test_hook(&mut self, test_hook: TestHook) {
         self.store.set_test_hook(test_hook);
     }
 
@@ -94,8 +92,7 @@ impl StateDb {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub fn read<Q: Query>(&mut self, query: &Q) -> Result<Q::Output, Error> {
+    pub(crate) fn read<Q: Query>(&mut self, query: &Q) -> Result<Q::Output, Error> {
         Ok(self.store.read(query)?)
     }
 }

@@ -193,7 +193,6 @@ impl Agent {
 }
 
 /// Whether a directory is the user's home or above it. Services start there, and no agent should edit it by accident.
-#[doc(hidden)]
 pub fn contains_home(directory: &str) -> bool {
     let home = std::env::home_dir().unwrap_or_else(|| "/".into());
     home.starts_with(directory) || home.canonicalize().is_ok_and(|home| home.starts_with(directory))

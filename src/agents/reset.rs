@@ -44,7 +44,7 @@ pub(super) fn is_limit_of_model(message: &str) -> bool {
 /// in 2 days 17 hours` or `|1757308800`. A time without a date is the next one.
 ///
 /// ```
-/// use leasehold::agents::end_of_limit;
+/// use leasehold::internal::agents::end_of_limit;
 /// let end = |words| end_of_limit(words, 0.0, &jiff::tz::TimeZone::UTC);
 /// assert_eq!(end("resets 1:30am"), Some(5400.0));
 /// assert_eq!(end("try again in 2 hours 5 minutes."), Some(7500.0));

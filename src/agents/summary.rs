@@ -44,7 +44,7 @@ pub(crate) enum MissingCost {
 /// The answer, session, cost and errors of an attempt.
 ///
 /// ```
-/// use leasehold::agents::{Agent, Summary};
+/// use leasehold::internal::agents::{Agent, Summary};
 /// let output = r#"{"type":"result","is_error":false,"result":"Done.","session_id":"s-1"}"#;
 /// let summary = Summary::of(Agent::named("claude"), output, "");
 /// assert_eq!((summary.answer(), summary.session()), (Some("Done."), Some("s-1")));

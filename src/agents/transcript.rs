@@ -13,7 +13,7 @@ const MAX_DETAIL: usize = 200;
 /// Turns output into messages and tool calls as it arrives. Plain lines stay as they are. Control characters are not escaped.
 ///
 /// ```
-/// use leasehold::agents::{Agent, Transcript};
+/// use leasehold::internal::agents::{Agent, Transcript};
 /// let mut transcript = Transcript::new(Agent::named("codex").unwrap());
 /// let line = br#"{"type":"item.started","item":{"type":"command_execution","command":"bash -lc 'make all'"}}"#;
 /// assert_eq!(transcript.push(false, line) + &transcript.finish(), "● Bash make all\n");

@@ -6,7 +6,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-use leasehold::store::HistoryEntry;
+use leasehold::internal::store::HistoryEntry;
 use rustix::fs::{FlockOperation, OFlags, flock, fsync};
 use serde::Deserialize;
 

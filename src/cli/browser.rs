@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-use leasehold::domain::describe::quoted;
 use leasehold::host_name;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::os::IS_CLIENT;
 use tokio::process::{Child, Command};
 

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Command;
 use clap::parser::ValueSource;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::gpus::VISIBLE_DEVICES;
-use leasehold::domain::secret::masked;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::gpus::VISIBLE_DEVICES;
+use leasehold::internal::domain::secret::masked;
 use rustix::process::Pid;
 
 use super::args::store::StoreOption;

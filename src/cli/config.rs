@@ -14,9 +14,9 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use clap::{Arg, ArgAction, Command};
-use leasehold::domain::limit;
-use leasehold::domain::nearest::hint;
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::domain::limit;
+use leasehold::internal::domain::nearest::hint;
+use leasehold::internal::domain::notation::excerpt;
 use toml::Value;
 
 use crate::cli::input::paths::home;

@@ -6,9 +6,9 @@ use std::io::Read;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use leasehold::environment::Variables;
+use leasehold::internal::environment::Variables;
 use leasehold::internal::os::{Environment, arguments_of, first_child_of, threads_of};
-use leasehold::process::libpq;
+use leasehold::internal::process::libpq;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::place::{LOOK_EVERY, Place, READY};

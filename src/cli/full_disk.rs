@@ -5,10 +5,11 @@ use std::path::PathBuf;
 
 use leasehold::Queue;
 use leasehold::client::{LeftOutReason, Removable};
-use leasehold::domain::words::plural;
-use leasehold::guardian::AttemptDir;
-use leasehold::process::reserve;
-use leasehold::process::slot::Slot;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::reserve;
+use leasehold::internal::process::slot::Slot;
 
 use crate::cli::args::store::StateOption;
 use crate::cli::output::failure::{self, Failure};

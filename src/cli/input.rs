@@ -18,7 +18,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-use leasehold::domain::decode;
+use leasehold::internal::domain::decode;
 
 use crate::cli::output::failure::Failure;
 use crate::cli::user::user;

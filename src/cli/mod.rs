@@ -52,7 +52,7 @@ Exit codes: 0 done; 1 refused or failed, with the reason on standard error; 2 wr
 ///
 /// A worker runs each task as a process. If the worker dies, the task goes on, and the next worker adopts it.
 #[derive(Debug, Parser)]
-#[command(version = leasehold::domain::build::VERSION, after_help = EXIT_CODES, max_term_width = 100)]
+#[command(version = leasehold::internal::domain::build::VERSION, after_help = EXIT_CODES, max_term_width = 100)]
 struct Cli {
     #[command(flatten)]
     store: StoreOption,
@@ -241,7 +241,7 @@ fn parse() -> Result<Option<Cli>, Failure> {
         return Ok(None);
     }
     if matches!(&words[..], [word] if word == "--version" || word == "-V") {
-        out::print(&format!("leasehold {}\n", leasehold::domain::build::VERSION))?;
+        out::print(&format!("leasehold {}\n", leasehold::internal::domain::build::VERSION))?;
         return Ok(None);
     }
     // Building all verbs takes longer than running most of them. Only help and errors need the others.

@@ -10,8 +10,8 @@ use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use leasehold::process::LockTable;
-use leasehold::store::StoreUrl;
+use leasehold::internal::process::LockTable;
+use leasehold::internal::store::StoreUrl;
 use rustix::fs::{FlockOperation, flock};
 use rustix::process::{Pid, setsid};
 use sha2::{Digest, Sha256};

@@ -7,8 +7,8 @@ use std::task::Poll;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use leasehold::internal::process::signals::is_ignored;
 use leasehold::internal::without_losing;
-use leasehold::process::signals::is_ignored;
 use rustix::process::{self, getpid, kill_process};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tracing::warn;

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use leasehold::internal::os::arguments_of;
-use leasehold::process::LockTable;
-use leasehold::process::slot::Slot;
-use leasehold::studio::journal;
+use leasehold::internal::process::LockTable;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::studio::journal;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::place::LOOK_EVERY;

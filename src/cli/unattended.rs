@@ -1,7 +1,7 @@
 //! Checks that a worker can run unattended, for `start`, `service install` and `doctor`.
 
 use clap::Command;
-use leasehold::agents::{AGENTS, Agent};
+use leasehold::internal::agents::{AGENTS, Agent};
 use leasehold::internal::os::cgroups_of;
 use leasehold::internal::{Inhibitor, has_system_bus, overridden_login};
 use rustix::process::{Pid, getpid};

@@ -1,6 +1,6 @@
 //! Polling a store through its outages, and reporting them.
 
-use leasehold::client::Reconnecting;
+use leasehold::internal::Reconnecting;
 use leasehold::{Error, Queue};
 
 use crate::cli::output::failure;

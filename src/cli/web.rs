@@ -5,9 +5,9 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use leasehold::domain::notation::excerpt;
-use leasehold::process::machine_lock::LockDir;
-use leasehold::store::StoreUrl;
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::process::machine_lock::LockDir;
+use leasehold::internal::store::StoreUrl;
 use leasehold::{Config, host_name};
 use serde_json::json;
 

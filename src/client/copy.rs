@@ -20,8 +20,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Retry`] if the stored task cannot be read.
-    #[doc(hidden)]
-    pub async fn stored_task(&self, task: &Run) -> Result<NewTask, Error> {
+    pub(crate) async fn stored_task(&self, task: &Run) -> Result<NewTask, Error> {
         Ok(as_submitted(task.clone(), self.settings_of(task).await?)?.0)
     }
 

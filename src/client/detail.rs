@@ -5,7 +5,6 @@ use std::collections::HashMap;
 use super::{BatchTask, Queue, ReportCost, TaskUsage};
 use crate::config::host_name;
 use crate::domain::capability::{BEHIND, PAUSED};
-use crate::domain::changes;
 use crate::domain::claim_plan::required_tokens;
 use crate::domain::json::{Map, Value};
 use crate::domain::kinds::need_li;
@@ -120,7 +119,7 @@ impl Queue {
     /// ```
     /// # tokio::runtime::Builder::new_current_thread().build().unwrap().block_on(async {
     /// # use leasehold::{NewTask, Queue};
-    /// use leasehold::domain::status::Status;
+    /// use leasehold::Status;
     ///
     /// # let dir = tempfile::tempdir()?;
     /// # let queue = Queue::open(&format!("sqlite:{}", dir.path().join("queue.db").display()))?;

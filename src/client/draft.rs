@@ -20,8 +20,7 @@ pub struct Draft {
 }
 
 impl Draft {
-    #[doc(hidden)]
-    pub fn of(task: NewTask) -> Draft {
+    pub(crate) fn of(task: NewTask) -> Draft {
         Draft { stored: task.clone(), task, priority: None, is_rewritten: false }
     }
 

@@ -70,8 +70,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Argument`] if the files cannot be written.
-    #[doc(hidden)]
-    pub fn save_environment(
+    pub(crate) fn save_environment(
         &self,
         state_dir: &Path,
         environment: Environment,
@@ -89,8 +88,7 @@ impl Queue {
     }
 
     /// Leaves snapshots to their tasks. One that got no task is removed.
-    #[doc(hidden)]
-    pub async fn release(&self, snapshots: impl IntoIterator<Item = Snapshot>) {
+    pub(crate) async fn release(&self, snapshots: impl IntoIterator<Item = Snapshot>) {
         let paths: Vec<String> = snapshots.into_iter().map(|snapshot| snapshot.path()).collect();
         self.release_paths(paths).await;
     }
@@ -217,8 +215,7 @@ impl Queue {
     }
 
     /// Names a key of this task's agent that a reply, a retry or a repair would not get from `caller` as the task had it.
-    #[doc(hidden)]
-    pub async fn changed_key(&self, id: &str, caller: &Variables) -> Option<String> {
+    pub(crate) async fn changed_key(&self, id: &str, caller: &Variables) -> Option<String> {
         let task = self.stored_task(&self.task(id).await.ok()?).await.ok()?;
         let environment = Environment::load(&task.settings.snapshot?).ok()?;
         match Agent::of_task(&task.app.action_kind, &task.app.args) {
@@ -231,8 +228,11 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::submit`].
-    #[doc(hidden)]
-    pub async fn refresh_keys(&self, limit: &str, caller: &Variables) -> Result<usize, Error> {
+    pub(crate) async fn refresh_keys(
+        &self,
+        limit: &str,
+        caller: &Variables,
+    ) -> Result<usize, Error> {
         let waiting = vec![Status::Queued, Status::RetryWait, Status::WaitingDependency];
         let mut tasks = self.read(list_tasks(waiting, u32::MAX)).await?;
         tasks.retain(|task| {

@@ -115,8 +115,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn short_length(&self, ids: &[String]) -> Result<usize, Error> {
+    pub(crate) async fn short_length(&self, ids: &[String]) -> Result<usize, Error> {
         for length in SHORT {
             if self.read(are_unique(ids.to_vec(), length)).await? {
                 return Ok(length);
@@ -130,8 +129,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn newest(&self, statuses: &[Status], limit: u32) -> Result<Vec<Run>, Error> {
+    pub(crate) async fn newest(&self, statuses: &[Status], limit: u32) -> Result<Vec<Run>, Error> {
         let mut tasks = Vec::new();
         let wanted = if statuses.is_empty() { &[Status::Running] } else { statuses };
         for status in Status::ALL.into_iter().filter(|status| wanted.contains(status)) {
@@ -152,8 +150,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn newest_names(&self, limit: u32) -> Result<Vec<String>, Error> {
+    pub(crate) async fn newest_names(&self, limit: u32) -> Result<Vec<String>, Error> {
         let tasks = self.read(newest_tasks(None, limit)).await?;
         let names = self.read(names_of(tasks.into_iter().map(|task| task.id).collect())).await?;
         let batches = self.batches(None, SUGGESTED_BATCHES).await?;
@@ -165,8 +162,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn names_beginning_with(
+    pub(crate) async fn names_beginning_with(
         &self,
         start: &str,
         batches: bool,
@@ -194,8 +190,11 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be written.
-    #[doc(hidden)]
-    pub async fn set_concurrency(&self, worker_id: &str, concurrency: i32) -> Result<bool, Error> {
+    pub(crate) async fn set_concurrency(
+        &self,
+        worker_id: &str,
+        concurrency: i32,
+    ) -> Result<bool, Error> {
         let worker_id = worker_id.to_owned();
         Ok(self.write(SetConcurrency { worker_id, concurrency }).await?)
     }

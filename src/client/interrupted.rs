@@ -20,8 +20,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn interrupted<'a>(
+    pub(crate) async fn interrupted<'a>(
         &self,
         tasks: impl IntoIterator<Item = &'a Run>,
     ) -> Result<HashSet<String>, Error> {

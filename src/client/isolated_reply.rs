@@ -5,7 +5,6 @@ use std::collections::HashSet;
 use super::Queue;
 use crate::domain::isolated_reply::{Unconfined, confinement, followers_among};
 use crate::domain::isolation::Isolation;
-use crate::domain::options::TaskOptions;
 use crate::domain::settings::TaskSettings;
 use crate::error::Error;
 use crate::store::ops::{find_task, settings_of, tasks_with_worktree};

@@ -87,8 +87,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn stored_last_lines(
+    pub(crate) async fn stored_last_lines(
         &self,
         tasks: &[&Run],
     ) -> Result<HashMap<String, String>, Error> {

@@ -32,7 +32,7 @@ mod keys;
 mod left_out;
 mod limits;
 mod listing;
-mod logs;
+pub(crate) mod logs;
 pub(crate) mod merge;
 pub(crate) mod needing_user;
 mod new_task;
@@ -44,7 +44,7 @@ mod pause;
 pub(crate) mod progress;
 pub(crate) mod prune;
 pub(crate) mod quotas;
-mod reconnect;
+pub(crate) mod reconnect;
 pub(crate) mod reply;
 mod report;
 pub(crate) mod resources;
@@ -93,12 +93,11 @@ pub use explain::WhatIf;
 pub use find::Found;
 pub use left_out::{ChangeReport, LeftOut, LeftOutReason, TaskRef};
 pub use listing::{MOST_COUNTED, TaskCursor, TaskFilter, TaskGroup, TaskPage};
-pub use logs::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, Logs, last_output};
-pub use merge::{Discarded, MergeOptions, MergePlan, MergeReport, QueuedMerge};
+pub use logs::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, Logs};
+pub use merge::{Discarded, MergeOptions, MergeReport, QueuedMerge};
 pub use new_task::NewTask;
 pub use overview::{Activity, Backlog, Overview, Waiting};
 pub use prune::{HistoryFate, Removable};
-pub use reconnect::Reconnecting;
 pub use retry::{RetriedTask, RetryOptions, RetryReport};
 pub use schedules::NewSchedule;
 pub use search::Matches;
@@ -107,7 +106,7 @@ pub use sizes::{SIZE_LIMITS, SizeLimit};
 pub use stacks::StuckTask;
 pub use submit::{MOST_TOGETHER, Submitter};
 pub use timeline::{Phase, Timeline, TimelineRow};
-pub use travel::{Import, TravelNotes};
+pub use travel::Import;
 pub use usage::TaskUsage;
 pub use wait::{Stall, WaitEvent, WaitOptions, Waited};
 pub use workers::WorkerInfo;
@@ -216,8 +215,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::open`].
-    #[doc(hidden)]
-    pub fn connect(
+    pub(crate) fn connect(
         url: &StoreUrl,
         mode: Mode,
         config: Config,
@@ -261,8 +259,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Argument`] if the machine has no threads left.
-    #[doc(hidden)]
-    pub fn reading_apart(self) -> Result<Queue, Error> {
+    pub(crate) fn reading_apart(self) -> Result<Queue, Error> {
         let store = self.reader.same_store(self.shared.url.clone());
         Ok(Queue { reader: Reader::start(store).map_err(out_of_threads)?, ..self })
     }
@@ -316,14 +313,12 @@ impl Queue {
     }
 
     /// The store.
-    #[doc(hidden)]
     pub fn url(&self) -> &StoreUrl {
         &self.shared.url
     }
 
     /// Whether this project's own tables exist. Only a reader of a store that lionagi made finds none.
-    #[doc(hidden)]
-    pub fn is_complete(&self) -> bool {
+    pub(crate) fn is_complete(&self) -> bool {
         self.shared.is_complete
     }
 
@@ -331,8 +326,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub fn read<Q>(&self, query: Q) -> impl Future<Output = Result<Q::Output, Error>>
+    pub(crate) fn read<Q>(&self, query: Q) -> impl Future<Output = Result<Q::Output, Error>>
     where
         Q: Query + Send + 'static,
         Q::Output: Send,

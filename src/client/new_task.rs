@@ -41,14 +41,12 @@ use crate::store::ops::After;
 #[derive(Debug, Clone, PartialEq)]
 pub struct NewTask {
     /// The columns of the task in their strict form.
-    #[doc(hidden)]
     pub app: TaskApplication,
-    #[doc(hidden)]
+    /// Its directory, environment, limits and options.
     pub settings: TaskSettings,
-    #[doc(hidden)]
+    /// Its standard input.
     pub stdin: Option<Vec<u8>>,
     /// The tasks that it waits for.
-    #[doc(hidden)]
     pub after: Vec<After>,
 }
 
@@ -334,7 +332,8 @@ impl NewTask {
     #[must_use]
     pub fn stack(self) -> NewTask {
         let mut task = self.worktree();
-        task.settings.options = TaskOptions { stack: true, merge: true, squash: true, ..task.settings.options };
+        task.settings.options =
+            TaskOptions { stack: true, merge: true, squash: true, ..task.settings.options };
         task
     }
 
@@ -352,16 +351,6 @@ impl NewTask {
     pub fn traceparent(mut self, context: &str) -> NewTask {
         self.settings.traceparent = Some(context.to_owned()).filter(|text| is_traceparent(text));
         self
-    }
-
-    /// Replaces the command of a task. Returns whether the task is a command.
-    #[doc(hidden)]
-    pub fn replace_command(&mut self, words: &[String]) -> bool {
-        let is_command = self.app.action_kind == COMMAND && !words.is_empty();
-        if is_command {
-            self.app.set_command(words);
-        }
-        is_command
     }
 
     /// Notifies this receiver when the task has ended: a webhook URL, or `command:NAME`.
@@ -406,8 +395,7 @@ impl NewTask {
     ///
     /// # Errors
     /// The first problem, with what to give instead.
-    #[doc(hidden)]
-    pub fn from_json_text(
+    pub(crate) fn from_json_text(
         text: &str,
         rules: &SubmitRules,
         now: f64,
@@ -421,8 +409,7 @@ impl NewTask {
     ///
     /// # Errors
     /// The first rule that the task breaks.
-    #[doc(hidden)]
-    pub fn check(&self, rules: &SubmitRules) -> Result<TaskSpec, NewTaskRefusal> {
+    pub(crate) fn check(&self, rules: &SubmitRules) -> Result<TaskSpec, NewTaskRefusal> {
         let mut rules = Cow::Borrowed(rules);
         let paths = Admitted::default().admit(&self.app, &self.settings, &mut rules)?;
         let mut spec = TaskSpec::check(&self.app, &rules)?;
@@ -450,8 +437,7 @@ mod tests;
 
 impl NewTask {
     /// The programs that the task names by path, as they are written.
-    #[doc(hidden)]
-    pub fn paths(&self) -> Vec<String> {
+    pub(crate) fn paths(&self) -> Vec<String> {
         let mut found = Vec::new();
         let _ = super::paths::visit(&self.app, &self.settings, |program| {
             found.push(program.to_owned());

@@ -77,8 +77,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn tasks_lacking_paths(&self) -> Result<BTreeMap<String, usize>, Error> {
+    pub(crate) async fn tasks_lacking_paths(&self) -> Result<BTreeMap<String, usize>, Error> {
         let (workers, mut counts) = (self.live_workers().await?, BTreeMap::new());
         let mut next = (!workers.is_empty()).then(String::new);
         while let Some(after) = next {

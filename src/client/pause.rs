@@ -28,7 +28,7 @@ impl Queue {
     /// ```
     /// # tokio::runtime::Builder::new_current_thread().build().unwrap().block_on(async {
     /// # use leasehold::Queue;
-    /// use leasehold::domain::{pause::Scope, transition::Principal};
+    /// use leasehold::internal::domain::{pause::Scope, transition::Principal};
     /// # let dir = tempfile::tempdir()?;
     /// # let queue = Queue::open(&format!("sqlite:{}", dir.path().join("queue.db").display()))?;
     /// let flows = Scope::kind("flow")?;

@@ -100,8 +100,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be written.
-    #[doc(hidden)]
-    pub async fn remove(&self, task_ids: Vec<String>) -> Result<Pruned, Error> {
+    pub(crate) async fn remove(&self, task_ids: Vec<String>) -> Result<Pruned, Error> {
         self.prune_many(&Removable { task_ids, ..Removable::default() }, HistoryFate::Keep).await
     }
 
@@ -235,8 +234,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn output_id(&self) -> Result<String, Error> {
+    pub(crate) async fn output_id(&self) -> Result<String, Error> {
         self.read(store_id()).await
     }
 
@@ -246,19 +244,5 @@ impl Queue {
     /// As [`Queue::prune`].
     pub async fn count_prunable(&self, pruning: &Pruning) -> Result<usize, Error> {
         Ok(self.prunable(pruning).await?.task_ids.len())
-    }
-
-    /// Passes on the id of each task that [`Queue::prune`] would remove now.
-    ///
-    /// # Errors
-    /// As [`Queue::prune`].
-    #[doc(hidden)]
-    pub async fn for_each_prunable(
-        &self,
-        pruning: &Pruning,
-        each: impl FnMut(String),
-    ) -> Result<(), Error> {
-        self.prunable(pruning).await?.task_ids.into_iter().for_each(each);
-        Ok(())
     }
 }

@@ -6,7 +6,6 @@ use super::Queue;
 use crate::agents::Agent;
 use crate::domain::capability::{OURS, QUOTAS};
 use crate::domain::limit::{Limit, name_problem};
-use crate::domain::options::TaskOptions;
 use crate::domain::quota::{Quota, QuotaChange};
 use crate::domain::settings::TaskSettings;
 use crate::error::{Error, InvalidArgument};

@@ -16,7 +16,6 @@ const BACKOFF: Duration = Duration::from_millis(500);
 type FileId = (u64, u64);
 
 /// A reader that reopens the store after an outage, or after its file was replaced.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct Reconnecting {
     shared: Arc<Shared>,

@@ -5,7 +5,6 @@ use super::environment::{Queued, Renewed};
 use super::{Draft, NewTask, Queue, RetryOptions, Selection};
 use crate::domain::contract::Contract;
 use crate::domain::json::Value;
-use crate::domain::options::TaskOptions;
 use crate::domain::redrive::NewTry;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;
@@ -31,8 +30,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Argument`] if the task has no session, [`Error::Retry`] if the value of a variable is missing.
-    #[doc(hidden)]
-    pub async fn draft_reply(
+    pub(crate) async fn draft_reply(
         &self,
         to: &Run,
         text: &str,
@@ -60,8 +58,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::submit`].
-    #[doc(hidden)]
-    pub fn check_allow_list(&self, task: &NewTask) -> Result<(), Error> {
+    pub(crate) fn check_allow_list(&self, task: &NewTask) -> Result<(), Error> {
         let mut task = task.clone();
         (task.settings.permitted, task.settings.snapshot) = (false, None);
         self.shared.checked(task).map(drop)
@@ -71,8 +68,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::submit`].
-    #[doc(hidden)]
-    pub async fn submit_reply(
+    pub(crate) async fn submit_reply(
         &self,
         mut task: NewTask,
         caller: Option<&Variables>,
@@ -90,8 +86,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::submit`].
-    #[doc(hidden)]
-    pub async fn submit_reply_to(
+    pub(crate) async fn submit_reply_to(
         &self,
         to: &Run,
         mut task: NewTask,

@@ -82,7 +82,6 @@ pub struct RetryOptions {
     /// selected task does not change what its dependents had.
     pub env: BTreeMap<String, String>,
     /// The names in `env` whose values were copied from the caller's environment.
-    #[doc(hidden)]
     pub copied: Vec<String>,
     /// The environment from which erased values are taken, unless `env` sets them. A value that did not come from the
     /// submitter's environment must be the same there.
@@ -214,8 +213,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::retry`].
-    #[doc(hidden)]
-    pub async fn retry_from(
+    pub(crate) async fn retry_from(
         &self,
         id: &str,
         new: &NewTry,
@@ -763,8 +761,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::check_retry`].
-    #[doc(hidden)]
-    pub async fn check_retry_from(
+    pub(crate) async fn check_retry_from(
         &self,
         id: &str,
         new: &NewTry,
@@ -783,8 +780,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn has_been_retried(&self, id: &str) -> Result<bool, Error> {
+    pub(crate) async fn has_been_retried(&self, id: &str) -> Result<bool, Error> {
         Ok(self.read(find_task(id.to_owned())).await?.is_some()
             && !self.read(retried_among(vec![id.to_owned()])).await?.is_empty())
     }

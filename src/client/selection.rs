@@ -27,7 +27,7 @@ use crate::store::sets::TASKS_PER_TRANSACTION;
 ///
 /// ```
 /// use leasehold::client::Selection;
-/// use leasehold::domain::status::Status;
+/// use leasehold::Status;
 ///
 /// let sweep = Selection::of(["prepare", "sweep.*"]);
 /// let failed_last_hour = Selection::all().status(Status::Failed).since(3600.0);

@@ -7,7 +7,6 @@ use super::selection::Selection;
 use super::{Draft, NewTask, Queue};
 use crate::agents::Agent;
 use crate::domain::limit::used;
-use crate::domain::options::TaskOptions;
 use crate::domain::reason::ReasonCode;
 use crate::domain::status::Status;
 use crate::environment::{Environment, Variables, providers};

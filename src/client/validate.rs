@@ -185,7 +185,8 @@ fn normalize(NewTask { app, settings, .. }: &mut NewTask) -> Result<(), Settings
         app.execution_target = worktree::TARGET.into();
     }
     // A worktree must not get the file.
-    if let Some(path) = settings.options.output_file.as_mut().filter(|path| !path.starts_with('/')) {
+    if let Some(path) = settings.options.output_file.as_mut().filter(|path| !path.starts_with('/'))
+    {
         let Some(cwd) = &settings.cwd else {
             let (given, rule) = (format!("{path:?}"), "give an absolute path, or cwd too");
             return Err(SettingsRefusal { setting: "output_file", given, rule });
@@ -215,7 +216,9 @@ fn derive_capabilities(NewTask { app, settings, stdin, .. }: &mut NewTask, rules
     needs.extend(settings.gpus.map(gpus::token));
     let options = &settings.options;
     needs.extend(options.tokens());
-    needs.extend(options.resumes.and_then(|earlier| Some(host_token(&earlier.host?))));
+    needs.extend(
+        options.resumes.as_ref().and_then(|earlier| Some(host_token(earlier.host.as_ref()?))),
+    );
     needs.extend(token(settings.snapshot.is_some(), SNAPSHOTS));
     needs.extend(token(settings.worktree.is_some(), WORKTREES));
     needs.extend(settings.studio.iter().map(|run| studio_token(&run.host)));

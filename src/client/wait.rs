@@ -63,8 +63,7 @@ impl WaitOptions {
     }
 
     /// Polls when the newest event changes, so that many waits share one poller. This needs the timer of tokio.
-    #[doc(hidden)]
-    pub fn woken_by(self, newest_event: watch::Receiver<Option<EventId>>) -> WaitOptions {
+    pub(crate) fn woken_by(self, newest_event: watch::Receiver<Option<EventId>>) -> WaitOptions {
         WaitOptions { newest_event: Some(newest_event), ..self }
     }
 }

@@ -73,8 +73,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn recent_directories(&self) -> Result<Vec<String>, Error> {
+    pub(crate) async fn recent_directories(&self) -> Result<Vec<String>, Error> {
         const MAX_AGE: f64 = 30.0 * 86_400.0;
         const MAX_TASKS: u32 = 5000;
         let recent =
@@ -154,22 +153,6 @@ impl Queue {
             Some(_) => self.read(stored_diff(id.to_owned())).await,
             None => Ok(None),
         }
-    }
-
-    /// Asks git for a task's changes, including those that are not committed yet. Returns them with the exact bytes of the patch,
-    /// at most `limit`. Without a limit the patch has binary files too.
-    ///
-    /// # Errors
-    /// Why git cannot show them, for example because the repository is on another host.
-    #[doc(hidden)]
-    pub async fn diff_from_git(
-        &self,
-        worktree: &Worktree,
-        limit: Option<usize>,
-    ) -> Result<(Diff, Vec<u8>), String> {
-        let raw = read_diff(worktree, limit).await?;
-        let patch = raw.patch.clone();
-        Ok((raw.decoded(), patch))
     }
 
     /// Lists the worktrees that [`Queue::remove_worktrees`] would delete.
@@ -380,8 +363,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn base_task_warning(&self, base: &str) -> Result<Option<String>, Error> {
+    pub(crate) async fn base_task_warning(&self, base: &str) -> Result<Option<String>, Error> {
         let result = self.results_of(vec![base.into()]).await?.pop();
         let Some(StoredResult { tree, work, .. }) = result else { return Ok(None) };
         if !tree.is_committed || tree.awaits_import() || !self.is_here(&tree) {

@@ -116,7 +116,6 @@ pub struct RuntimeConfig {
     /// What happens to a running task when its lease cannot be renewed in time.
     pub on_lease_loss: LeaseLoss,
     /// Overrides `concurrency`, as `leasehold parallel` does. It may be 0.
-    #[doc(hidden)]
     pub parallel: Option<usize>,
     /// Timeouts of each kind, for tasks without their own.
     pub defaults: BTreeMap<String, KindDefaults>,
@@ -193,7 +192,7 @@ impl RuntimeConfig {
         Ok(())
     }
 
-    #[doc(hidden)]
+    /// As [`RuntimeConfig::at`], with a URL that is already parsed.
     pub fn new(url: StoreUrl) -> RuntimeConfig {
         RuntimeConfig {
             store: url,

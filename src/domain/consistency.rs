@@ -88,7 +88,7 @@ pub struct Fault {
 /// Finds all faults of a task. `max_expiries` is how many expired leases end a task.
 ///
 /// ```
-/// use leasehold::domain::consistency::{Entry, faults};
+/// use leasehold::internal::domain::consistency::{Entry, faults};
 /// let mut task = Entry { status: "running".into(), ..Entry::default() };
 /// assert_eq!(faults(&task, 3).iter().map(|fault| fault.check).collect::<Vec<_>>(), ["path", "lease"]);
 /// ```

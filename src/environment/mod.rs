@@ -15,7 +15,6 @@ use sha2::{Digest, Sha256};
 
 pub use names::is_well_known;
 pub(crate) use names::{is_agents_key, is_services_key};
-#[doc(hidden)]
 pub use redirects::undo_redirects;
 pub use snapshot::Snapshot;
 pub(crate) use snapshot::{directory, state_dir_beside};

@@ -116,7 +116,8 @@ impl Launcher for GuardianLauncher {
             let TaskStart { task, settings, grace, locks, .. } = start;
             let mut command = command;
             let task_dir = TaskDir::of(&slot, &task.id);
-            let resumed = settings.options.resumes.as_ref().and_then(|it| TaskDir::of(&slot, &it.task_id));
+            let resumed =
+                settings.options.resumes.as_ref().and_then(|it| TaskDir::of(&slot, &it.task_id));
             if let Some(dir) = resumed.as_ref().or(task_dir.as_ref()) {
                 command.env.push((TASK_DIR.into(), dir.path().into()));
             }

@@ -44,8 +44,8 @@ use crate::process::TempFile;
 /// If the adapter panics, only its task fails, with `run.failed.exception`.
 ///
 /// ```
-/// use leasehold::launch::{Adapter, Adapters, AdapterTask};
-/// use leasehold::domain::ending::{ExecuteError, Execution};
+/// use leasehold::internal::launch::{Adapter, Adapters, AdapterTask};
+/// use leasehold::{ExecuteError, Execution};
 /// use tokio_util::sync::CancellationToken;
 ///
 /// struct Greet;

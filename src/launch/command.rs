@@ -46,10 +46,8 @@ pub struct TaskStart {
     /// Its row in lionagi's Studio, if Studio shares the store.
     pub invocation: Option<Invocation>,
     /// The options and retry context for a coding agent.
-    #[doc(hidden)]
     pub briefing: Briefing,
     /// The git worktree that its directory is in.
-    #[doc(hidden)]
     pub worktree: Option<TaskTree>,
 }
 
@@ -134,7 +132,8 @@ pub(crate) fn command_in(
     attempt: &AttemptWords,
 ) -> Result<TaskCommand, ExecuteError> {
     settings.adapters.check_batch_values(task)?;
-    let mut program = program_for(&task.action_kind, &task.action_args, invocation, settings, attempt)?;
+    let mut program =
+        program_for(&task.action_kind, &task.action_args, invocation, settings, attempt)?;
     if task.action_kind == COMMAND && !settings.run_permitted {
         let check = PathCheck::new(&settings.allow_commands, directory);
         check.pin(&mut program).map_err(|error| spawn_failure(&error))?;

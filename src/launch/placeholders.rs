@@ -89,15 +89,17 @@ pub(super) fn unsafe_argument<'a>(words: &'a [String], args: &Map) -> Option<&'a
 }
 
 /// The values of `{id}`, `{attempt}` and `{session}` in a command.
-#[doc(hidden)]
 #[derive(Debug, Clone, Default)]
 pub struct AttemptWords {
+    /// The id under which the task keeps its files.
     pub id: String,
+    /// The number of the attempt, counted from 1.
     pub number: i32,
     /// Whether an earlier attempt has begun on this machine.
     pub has_begun: bool,
     /// The session of an earlier attempt, if its output names one.
     pub session: Option<String>,
+    /// The options and retry context for a coding agent.
     pub briefing: Briefing,
 }
 

@@ -32,7 +32,7 @@ impl BootTime {
     ///
     /// ```
     /// use std::time::Duration;
-    /// use leasehold::process::BootTime;
+    /// use leasehold::internal::process::BootTime;
     ///
     /// let start = BootTime::from_nanos(5);
     /// assert_eq!(start.saturating_add(Duration::from_nanos(7)).as_nanos(), 12);

@@ -163,7 +163,8 @@ pub(crate) fn runner_command(
         }
     };
     let contract = settings.contract.as_ref();
-    let program = |argv: &[String]| program_for(COMMAND, &command_arguments(argv), None, launch, attempt);
+    let program =
+        |argv: &[String]| program_for(COMMAND, &command_arguments(argv), None, launch, attempt);
     let setup = settings.setup().map(program).transpose()?;
     let options = settings.options.clone();
     if options.output_file.is_some() && !launch.run_permitted {

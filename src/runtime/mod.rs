@@ -126,7 +126,7 @@ impl Runtime {
     ///
     /// ```
     /// use std::time::Duration;
-    /// use leasehold::store::StoreUrl;
+    /// use leasehold::types::StoreUrl;
     /// use leasehold::{Runtime, RuntimeConfig};
     ///
     /// let dir = tempfile::tempdir().unwrap();
@@ -190,8 +190,7 @@ impl Runtime {
     ///
     /// # Errors
     /// As [`Runtime::start`].
-    #[doc(hidden)]
-    pub fn start_with(config: RuntimeConfig, outside: Outside) -> Result<Runtime, Error> {
+    pub(crate) fn start_with(config: RuntimeConfig, outside: Outside) -> Result<Runtime, Error> {
         Runtime::assemble(config, outside, RuntimeOptions::default())
     }
 

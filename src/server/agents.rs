@@ -1,9 +1,11 @@
 //! Warnings about clients' coding agents, and replies to them.
 
-use leasehold::agents::Agent;
-use leasehold::domain::redrive::NewTry;
+use leasehold::internal::DraftExt;
+use leasehold::internal::QueueExt;
+use leasehold::internal::agents::Agent;
+use leasehold::internal::domain::redrive::NewTry;
+use leasehold::internal::store::Run;
 use leasehold::internal::{billing_warning, start_new_session, take_in_base};
-use leasehold::store::Run;
 use leasehold::types::{Network, Words};
 use leasehold::{Draft, NewTask, Patch};
 

@@ -6,16 +6,16 @@ use jiff::Timestamp;
 use std::collections::BTreeMap;
 
 use leasehold::client::{ReportCost, TaskDetail, TaskResult, TaskSummary, TaskUsage, WorkSummary};
-use leasehold::domain::event::EventId;
-use leasehold::domain::gpus::WorkerGpus;
-use leasehold::domain::json::{Map, Value};
-use leasehold::domain::limit::Limit as StoredLimit;
-use leasehold::domain::pause::Pause;
-use leasehold::domain::secret;
-use leasehold::domain::status::Status;
-use leasehold::domain::why::{Finding as Found, SeenWorker};
-use leasehold::domain::worktree::Worktree;
-use leasehold::store::{
+use leasehold::internal::domain::event::EventId;
+use leasehold::internal::domain::gpus::WorkerGpus;
+use leasehold::internal::domain::json::{Map, Value};
+use leasehold::internal::domain::limit::Limit as StoredLimit;
+use leasehold::internal::domain::pause::Pause;
+use leasehold::internal::domain::secret;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::{Finding as Found, SeenWorker};
+use leasehold::internal::domain::worktree::Worktree;
+use leasehold::internal::store::{
     EndedAttempt, Event as StoredEvent, HistoryEntry, Run, Schedule as StoredSchedule,
 };
 use leasehold::types::AgentOutcome;
@@ -496,7 +496,8 @@ pub(crate) struct Schedule {
 
 impl From<StoredSchedule> for Schedule {
     fn from(schedule: StoredSchedule) -> Schedule {
-        let times = leasehold::domain::schedule::Times::parse(&schedule.cron, &schedule.zone);
+        let times =
+            leasehold::internal::domain::schedule::Times::parse(&schedule.cron, &schedule.zone);
         Schedule {
             warnings: times.map(|times| times.warnings()).unwrap_or_default(),
             is_paused: schedule.paused_at.is_some(),

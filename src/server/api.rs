@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use actix_web::HttpResponse;
 use actix_web::http::Method;
-use leasehold::domain::event::EventId;
+use leasehold::internal::domain::event::EventId;
 use leasehold::types::{Quota, QuotaChange};
 use schemars::JsonSchema;
 use serde::Deserialize;

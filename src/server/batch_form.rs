@@ -4,11 +4,11 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use leasehold::client::{MAX_BATCH_BYTES, NewBatch};
-use leasehold::domain::json::{self, Map, Value};
-use leasehold::domain::nearest::hint;
-use leasehold::domain::notation::excerpt;
-use leasehold::domain::spec::Seconds;
 use leasehold::internal::SIZE_FIELDS;
+use leasehold::internal::domain::json::{self, Map, Value};
+use leasehold::internal::domain::nearest::hint;
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::domain::spec::Seconds;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters, SubmitRefusal};
 use leasehold::{Error, NewTask, NewTaskRefusal, Spec};
 use schemars::{JsonSchema, Schema, SchemaGenerator};

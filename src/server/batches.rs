@@ -6,10 +6,12 @@ use std::time::Duration;
 
 use indexmap::IndexSet;
 use leasehold::client::{Appended, BatchTask, LeftOutReason, NewBatch, Selection, WaitOptions};
-use leasehold::domain::status::Status;
-use leasehold::domain::why::Finding;
+use leasehold::internal::QueueExt;
+use leasehold::internal::WaitOptionsExt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::Finding;
+use leasehold::internal::store::Run;
 use leasehold::internal::{Comparison, Configurations, pruned_task};
-use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, NewTask, Spec};
 use tokio::runtime::Handle;

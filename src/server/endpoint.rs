@@ -9,7 +9,7 @@ use actix_web::web::{Bytes, Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use futures_util::StreamExt;
 use futures_util::future::LocalBoxFuture;
-use leasehold::domain::json::{MAX_VALUES, check_values};
+use leasehold::internal::domain::json::{MAX_VALUES, check_values};
 use schemars::generate::SchemaSettings;
 use schemars::transform::RecursiveTransform;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};

@@ -3,9 +3,9 @@
 use std::borrow::Cow;
 use std::marker::PhantomData;
 
-use leasehold::domain::notation::excerpt;
-use leasehold::domain::spec::{Bytes, Seconds};
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::domain::spec::{Bytes, Seconds};
+use leasehold::internal::domain::status::Status;
 use leasehold::{NewTask, Patch, Spec};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer};
@@ -225,7 +225,7 @@ pub(crate) fn keyed(task: NewTask, key: Option<&str>) -> Result<NewTask, Problem
 /// Reads a moment as tasks have them: a time, or a length of time from now.
 pub(crate) fn moment(text: &str) -> Result<f64, Problem> {
     let (now, zone) = (crate::view::times::now(), jiff::tz::TimeZone::system());
-    leasehold::domain::notation::moment(text, now, &zone).map_err(Problem::invalid)
+    leasehold::internal::domain::notation::moment(text, now, &zone).map_err(Problem::invalid)
 }
 
 /// Reads the name of a status.

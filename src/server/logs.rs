@@ -10,7 +10,7 @@ use leasehold::Error;
 use leasehold::client::{
     LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, LogStream, Logs,
 };
-use leasehold::store::{Run, StoredOutput};
+use leasehold::internal::store::{Run, StoredOutput};
 use schemars::JsonSchema;
 use search::Search;
 use serde::{Deserialize, Serialize};

@@ -3,13 +3,15 @@
 use std::time::Duration;
 
 use leasehold::Queue;
-use leasehold::client::{MergeOptions, MergePlan, Selection, StuckTask, TaskResult, WorkState};
-use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
-use leasehold::domain::worktree::TARGET;
+use leasehold::client::{MergeOptions, Selection, StuckTask, TaskResult, WorkState};
+use leasehold::internal::MergePlan;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::worktree::TARGET;
+use leasehold::internal::store::Run;
 use leasehold::internal::waits::{Obstacle, WaitOutcome, deciding_step, take_stuck, unmerged};
 use leasehold::internal::{Sort, impatient, open_failures};
-use leasehold::store::Run;
 use leasehold::types::Batch;
 
 use super::Web;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use actix_web::web::Data;
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{MOST_COUNTED, TaskFilter, TaskGroup};
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::status::Status;
 use metrics::{Unit, counter, describe_counter, describe_histogram, histogram};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 

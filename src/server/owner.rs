@@ -1,7 +1,7 @@
 //! Request handling for `leasehold.local()` and `leasehold open`, where the client runs as the same user as the server.
 
 use leasehold::client::NewBatch;
-use leasehold::environment::{Snapshot, Variables};
+use leasehold::internal::environment::{Snapshot, Variables};
 use leasehold::{Draft, NewTask, Patch, Queue, Spec};
 
 use super::Web;

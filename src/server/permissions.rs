@@ -6,10 +6,11 @@
 use std::collections::BTreeSet;
 
 use leasehold::NewTask;
-use leasehold::agents::contains_home;
-use leasehold::domain::agent_options::{Access, AgentOptions};
-use leasehold::domain::kinds::{need_li, without_alias};
-use leasehold::domain::programs::Programs;
+use leasehold::internal::QueueExt;
+use leasehold::internal::agents::contains_home;
+use leasehold::internal::domain::agent_options::{Access, AgentOptions};
+use leasehold::internal::domain::kinds::{need_li, without_alias};
+use leasehold::internal::domain::programs::Programs;
 use leasehold::internal::{isolation_of_reply, set_min_isolation};
 use leasehold::types::{Isolation, Network};
 

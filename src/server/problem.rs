@@ -4,10 +4,10 @@ use std::fmt::Display;
 
 use actix_web::HttpResponse;
 use actix_web::http::{StatusCode, header};
-use leasehold::domain::notation::{abridged, excerpt};
-use leasehold::domain::redrive::RedriveRefusal;
-use leasehold::domain::schedule::ScheduleRefusal;
-use leasehold::domain::task::SubmitRefusal;
+use leasehold::internal::domain::notation::{abridged, excerpt};
+use leasehold::internal::domain::redrive::RedriveRefusal;
+use leasehold::internal::domain::schedule::ScheduleRefusal;
+use leasehold::internal::domain::task::SubmitRefusal;
 use leasehold::types::BatchRefusal;
 use leasehold::{Error, NewTaskRefusal};
 use schemars::JsonSchema;

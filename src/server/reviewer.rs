@@ -4,8 +4,9 @@
 
 use std::path::PathBuf;
 
-use leasehold::domain::agent_options::Access;
-use leasehold::preview::checkout_of;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::agent_options::Access;
+use leasehold::internal::preview::checkout_of;
 use leasehold::{NewTask, Spec};
 
 use super::Web;

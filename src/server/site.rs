@@ -8,8 +8,8 @@ use std::time::Duration;
 use actix_web::HttpRequest;
 use actix_web::http::Version;
 use actix_web::http::header::{self, AsHeaderName};
-use leasehold::domain::notation::excerpt;
 use leasehold::host_name;
+use leasehold::internal::domain::notation::excerpt;
 
 use super::problem::Problem;
 pub(crate) use public_url::PublicUrl;

@@ -58,7 +58,6 @@ pub(crate) use host::write_in;
 pub use host::{HostConnection, HostRefusal};
 pub use moment::Moment;
 pub use ops::Operation;
-#[doc(hidden)]
 pub use process::{skip_connection_locks, skip_memory_statistics};
 pub use rows::{
     EndedAttempt, Event, HistoryEntry, Notification, Run, Schedule, StepRow, StoredOutput, Worker,

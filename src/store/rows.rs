@@ -81,7 +81,7 @@ impl Run {
     ///
     /// ```
     /// use leasehold::Run;
-    /// use leasehold::domain::status::Status;
+    /// use leasehold::Status;
     ///
     /// let task = Run { status: "timed_out".into(), ..Run::default() };
     /// assert_eq!(task.state(), Some(Status::TimedOut));
@@ -183,8 +183,7 @@ impl Run {
     }
 
     /// The slot in which the task was claimed, if it is running under a [kept lease](crate::domain::kept_lease).
-    #[doc(hidden)]
-    pub fn kept_in(&self) -> Option<std::path::PathBuf> {
+    pub(crate) fn kept_in(&self) -> Option<std::path::PathBuf> {
         let evidence = self.status_evidence_refs.as_ref().filter(|_| self.status == "running")?;
         crate::domain::kept_lease::slot(&evidence.0)
     }

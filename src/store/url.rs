@@ -17,7 +17,7 @@ pub(super) const NO_POSTGRES: &str =
 /// The address of a store. Its `Display` never shows a password.
 ///
 /// ```
-/// use leasehold::store::StoreUrl;
+/// use leasehold::types::StoreUrl;
 /// let url = StoreUrl::parse("postgres://app:secret@db.example/queue").unwrap();
 /// assert_eq!(url.to_string(), "postgres://app@db.example/queue");
 /// ```

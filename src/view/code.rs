@@ -4,9 +4,9 @@ use std::collections::HashSet;
 use std::path::Path;
 
 use leasehold::client::{BatchTask, Provenance};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::words::short_id;
 use leasehold::internal::RanCode;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::words::short_id;
 use leasehold::internal::mirror::users_path;
 
 /// A heading, and the value of a run.

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use indexmap::IndexSet;
 use leasehold::client::{BatchTask, Provenance};
-use leasehold::domain::json::Map;
-use leasehold::domain::words::short_id;
+use leasehold::internal::domain::json::Map;
+use leasehold::internal::domain::words::short_id;
+use leasehold::internal::store::Run;
 use leasehold::internal::{
     CodeSpread, Comparison, Configuration, Configurations, Statistic, pruned_task,
 };
-use leasehold::store::Run;
 use leasehold::{Error, Queue};
 use schemars::JsonSchema;
 use serde::Serialize;

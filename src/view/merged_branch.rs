@@ -1,7 +1,7 @@
 //! A merged branch in words: how much of it was reviewed, and the description of its pull request.
 
 use leasehold::client::PlantedTest;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::{MergedResult, MergedReview, Reviewed};
 
 use super::harmless::harmless;

@@ -1,10 +1,10 @@
 //! Merges and discards: in words, and as the JSON that all interfaces share.
 
 use leasehold::client::{LeftOut, MergeReport, TaskResult};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::secret::masked;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::why::{Finding, Short};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::why::{Finding, Short};
 use leasehold::internal::mirror::users_path;
 use schemars::JsonSchema;
 use serde::Serialize;

@@ -16,4 +16,4 @@ pub(crate) mod times;
 pub(crate) mod work;
 pub(crate) mod worktrees;
 
-pub(crate) use leasehold::domain::harmless;
+pub(crate) use leasehold::internal::domain::harmless;

@@ -4,13 +4,13 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use leasehold::agents::said;
-use leasehold::client::last_output;
-use leasehold::domain::why::{Finding, Short};
-use leasehold::guardian::AttemptDir;
-use leasehold::process::slot::Slot;
-use leasehold::process::{LockTable, programs_below};
-use leasehold::store::Run;
+use leasehold::internal::agents::said;
+use leasehold::internal::domain::why::{Finding, Short};
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::last_output;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::process::{LockTable, programs_below};
+use leasehold::internal::store::Run;
 
 use super::harmless;
 use super::times::length;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use leasehold::Config;
-use leasehold::domain::capability::CapabilityClasses;
-use leasehold::domain::claim_plan::required_tokens;
-use leasehold::domain::status::Status;
-use leasehold::domain::why::{Finding, Short, short};
-use leasehold::process::machine_lock::{LockDir, LockState};
-use leasehold::store::Run;
+use leasehold::internal::domain::capability::CapabilityClasses;
+use leasehold::internal::domain::claim_plan::required_tokens;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::{Finding, Short, short};
+use leasehold::internal::process::machine_lock::{LockDir, LockState};
+use leasehold::internal::store::Run;
 
 use super::times::short_time;
 

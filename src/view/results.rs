@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use leasehold::AgentResult;
 use leasehold::client::{LinkedTask, TaskDetail};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::json::{Map, Value};
-use leasehold::domain::results::text_of;
-pub(crate) use leasehold::report::phrases::{at_least, dollars, grouped, tokens};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::json::{Map, Value};
+use leasehold::internal::domain::results::text_of;
+pub(crate) use leasehold::internal::report::phrases::{at_least, dollars, grouped, tokens};
 use leasehold::types::Payer;
 use schemars::JsonSchema;
 use serde::Serialize;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use leasehold::client::WorkSummary;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::secret::masked;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::secret::masked;
 use leasehold::internal::{Account, Handover, Resumption, Site, handover};
 use leasehold::{Error, Queue};
 

@@ -3,15 +3,15 @@
 use std::collections::HashMap;
 
 use leasehold::client::{LinkedTask, MOST_COUNTED, TaskSummary, WorkSummary};
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::json::Value;
-use leasehold::domain::notation::size_in_words;
-use leasehold::domain::schedule::ScheduledTask;
-use leasehold::domain::status::Status;
-use leasehold::domain::words::short_id;
-use leasehold::report::phrases::described;
-pub(crate) use leasehold::report::phrases::{attention_of, command_of, outcome_of};
-use leasehold::store::{Run, Schedule};
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::notation::size_in_words;
+use leasehold::internal::domain::schedule::ScheduledTask;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::short_id;
+use leasehold::internal::report::phrases::described;
+pub(crate) use leasehold::internal::report::phrases::{attention_of, command_of, outcome_of};
+use leasehold::internal::store::{Run, Schedule};
 use leasehold::{Error, Queue};
 
 /// The label and the explanation for a `running` task whose processes are gone.

@@ -2,10 +2,10 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use leasehold::clock::{Clock, SystemClock};
-pub(crate) use leasehold::domain::notation::length_in_words as length;
-use leasehold::domain::schedule::Times;
-use leasehold::store::Schedule;
+use leasehold::internal::clock::{Clock, SystemClock};
+pub(crate) use leasehold::internal::domain::notation::length_in_words as length;
+use leasehold::internal::domain::schedule::Times;
+use leasehold::internal::store::Schedule;
 
 fn local(seconds: f64) -> Option<jiff::ZonedDateTime> {
     let micros = (seconds * 1e6).round();

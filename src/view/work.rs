@@ -1,10 +1,10 @@
 //! The state of a piece of work in a list, and in the answer to `why`.
 
 use leasehold::client::{WorkReason, WorkState, WorkSummary};
-use leasehold::domain::status::Status;
-use leasehold::domain::why::{Finding, Short};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::{Finding, Short};
 use leasehold::internal::is_piece_of_work;
-use leasehold::store::Run;
+use leasehold::internal::store::Run;
 
 use super::tasks::{outcome_of, with_retried};
 

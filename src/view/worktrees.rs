@@ -3,12 +3,13 @@
 use std::collections::HashMap;
 
 use leasehold::client::{Changes, TaskDetail};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::notation::size_in_words;
-use leasehold::domain::secret::masked;
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::{DiffStat, FileChange, TARGET, TreeState, Worktree};
-use leasehold::store::Run;
+use leasehold::internal::TaskSettingsExt;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::notation::size_in_words;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::domain::worktree::{DiffStat, FileChange, TARGET, TreeState, Worktree};
+use leasehold::internal::store::Run;
 use leasehold::{Error, Queue};
 use schemars::JsonSchema;
 use serde::Serialize;

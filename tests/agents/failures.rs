@@ -1,6 +1,6 @@
 //! Retries, resumes, budgets and account problems.
 
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use serde_json::{Value, json};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::replay::{call, plan, program};

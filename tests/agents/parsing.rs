@@ -1,7 +1,7 @@
 //! What the recorded output of each agent means.
 
 use jiff::tz::TimeZone;
-use leasehold::agents::{Agent, Cause, Summary, Transcript};
+use leasehold::internal::agents::{Agent, Cause, Summary, Transcript};
 use serde_json::{Value, json};
 use testkit::replay::ANSWER;
 

@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::limit::UNTIL_OPENED;
-use leasehold::store::ops::{self, ClaimOutcome};
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::limit::UNTIL_OPENED;
+use leasehold::internal::store::ops::{self, ClaimOutcome};
 use serde_json::{Value, json};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::polling::until;

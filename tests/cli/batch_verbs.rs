@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::process::Command;
 
 use leasehold::client::NewBatch;
-use leasehold::domain::allow::AllowList;
+use leasehold::internal::domain::allow::AllowList;
 use leasehold::types::Parameters;
 use leasehold::{Config, NewTask};
 use serde_json::json;

@@ -4,7 +4,7 @@ use std::io::{Read, Write};
 use std::net::TcpListener;
 use std::thread;
 
-use leasehold::store::{Mode, Store, StoreUrl};
+use leasehold::internal::store::{Mode, Store, StoreUrl};
 use testkit::places::Engine;
 
 use crate::cli::program::{Cli, run};

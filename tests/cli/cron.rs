@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use leasehold::domain::cron::Cron;
+use leasehold::internal::domain::cron::Cron;
 use testkit::places::engines;
 
 use crate::cli::program::{Cli, run};

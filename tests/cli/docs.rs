@@ -6,7 +6,7 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::status::Status;
 use regex_lite::Regex;
 use rustix::process::{Pid, Signal, kill_process_group};
 use serde_json::Value;

@@ -5,10 +5,11 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
-use leasehold::guardian::AttemptDir;
-use leasehold::process::LockTable;
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::LockTable;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use serde_json::Value;
 use testkit::places::{Engine, engines, postgres};
 use testkit::polling::until;

@@ -6,8 +6,8 @@ use std::process::{Child, ChildStdout, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use leasehold::Config;
-use leasehold::domain::task::TaskApplication;
-use leasehold::domain::transition::Principal;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::domain::transition::Principal;
 use serde_json::{Value, json};
 use testkit::places::{Db, Engine, engines, patiently};
 

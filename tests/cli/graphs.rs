@@ -6,14 +6,15 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use leasehold::client::{HistoryFate, LeftOutReason, RetryOptions, RetryReport, Selection};
-use leasehold::clock::Clock;
-use leasehold::domain::pruning::Pruning;
-use leasehold::domain::run::Attempt;
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
-use leasehold::ids::{IdSource, RandomIds};
-use leasehold::store::ops::{Claim, Due, Finish, Outcome, WakeTask, due_tasks};
-use leasehold::store::{Mode, Store};
+use leasehold::internal::QueueExt;
+use leasehold::internal::clock::Clock;
+use leasehold::internal::domain::pruning::Pruning;
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::ids::{IdSource, RandomIds};
+use leasehold::internal::store::ops::{Claim, Due, Finish, Outcome, WakeTask, due_tasks};
+use leasehold::internal::store::{Mode, Store};
 use leasehold::{Config, Error, Execution, NewSchedule, NewTask, Queue, Run};
 use testkit::places::{Engine, ManualClock, Place, engines, wait};
 
@@ -316,7 +317,7 @@ fn a_replacement_is_checked_like_a_new_task_and_gets_the_dependents() {
 fn the_retry_of_a_firing_does_not_overlap_with_the_other_firings() {
     on_engines(|world| {
         let mut schedule = NewSchedule::new("nightly", "* * * * *");
-        schedule.overlap = leasehold::domain::schedule::Overlap::Queue;
+        schedule.overlap = leasehold::internal::domain::schedule::Overlap::Queue;
         wait(world.queue.add_schedule(schedule, NewTask::agent("work"))).unwrap();
         let first = wait(world.queue.run_schedule("nightly")).unwrap();
         world.run(&first, 1);

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::{Either, select};
 use leasehold::client::{NewBatch, RetryOptions, Selection};
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::Principal;
 use leasehold::internal::{Meter, metered};
 use leasehold::types::Parameters;
 use leasehold::{NewTask, Patch, Queue};

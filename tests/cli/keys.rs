@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::process::Stdio;
 
 use leasehold::Config;
-use leasehold::domain::task::TaskApplication;
+use leasehold::internal::domain::task::TaskApplication;
 use testkit::places::{Db, engines};
 
 use crate::cli::program::{Answer, Cli};

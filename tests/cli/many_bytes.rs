@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use leasehold::Config;
 use leasehold::NewTask;
-use leasehold::domain::decode::{self, Decoder};
-use leasehold::domain::task::TaskSpec;
+use leasehold::internal::NewTaskExt;
+use leasehold::internal::domain::decode::{self, Decoder};
+use leasehold::internal::domain::task::TaskSpec;
 use proptest::prelude::*;
 use proptest::test_runner::{FileFailurePersistence, RngSeed};
 use testkit::places::{Engine, engines};

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use leasehold::domain::notation::{bytes, end, moment, moment_warning, seconds};
+use leasehold::internal::domain::notation::{bytes, end, moment, moment_warning, seconds};
 use testkit::places::Engine;
 
 use crate::cli::program::Cli;

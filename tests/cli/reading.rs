@@ -4,8 +4,8 @@ use std::process::Stdio;
 
 use leasehold::Config;
 use leasehold::adr0071::WorkerCall;
-use leasehold::domain::task::TaskApplication;
-use leasehold::domain::transition::Principal;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::domain::transition::Principal;
 use serde_json::{Value, json};
 use testkit::places::{Db, NOW, engines};
 

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use leasehold::client::{MOST_TOGETHER, SIZE_LIMITS};
-use leasehold::domain::workflow::MOST_STEPS;
+use leasehold::internal::domain::workflow::MOST_STEPS;
 use leasehold::{ERROR_CODES, Patch, Spec};
 use regex_lite::Regex;
 use serde_json::{Map, Value};

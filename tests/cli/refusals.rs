@@ -1,6 +1,6 @@
 //! Bad input to `submit`. The reason fits on one line, and nothing is stored.
 
-use leasehold::domain::task::{TaskApplication, TaskSpec};
+use leasehold::internal::domain::task::{TaskApplication, TaskSpec};
 use testkit::places::{Place, engines};
 
 use crate::cli::program::{Cli, run};

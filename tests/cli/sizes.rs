@@ -10,7 +10,7 @@ fn submit(queue: &Queue, spec: &Value) -> Result<String, leasehold::Error> {
 }
 
 fn queue(place: &Place) -> Queue {
-    let allow_commands = leasehold::launch::AllowList::parse("echo");
+    let allow_commands = leasehold::internal::launch::AllowList::parse("echo");
     Queue::open_with(&place.url, Config { allow_commands, ..Config::default() }).unwrap()
 }
 

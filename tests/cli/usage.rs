@@ -3,7 +3,7 @@
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::status::Status;
 use testkit::places::Engine;
 
 use crate::cli::program::{Cli, run};

@@ -7,10 +7,13 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use leasehold::adr0071::WorkerCall;
-use leasehold::domain::ending::{EndedBy, ExecuteError, Execution};
-use leasehold::domain::run::ClaimedTask;
-use leasehold::runtime::{LaunchFailure, Launched, Launcher, Orders, Outside, TaskEnd, TaskStart};
-use leasehold::store::TestHook;
+use leasehold::internal::RuntimeExt;
+use leasehold::internal::domain::ending::{EndedBy, ExecuteError, Execution};
+use leasehold::internal::domain::run::ClaimedTask;
+use leasehold::internal::runtime::{
+    LaunchFailure, Launched, Launcher, Orders, Outside, TaskEnd, TaskStart,
+};
+use leasehold::internal::store::TestHook;
 use leasehold::{Config, Runtime, RuntimeConfig};
 use serde_json::{Value, json};
 use testkit::places::{CountedIds, Engine, ManualClock, wait};
@@ -150,7 +153,7 @@ fn without_own_capabilities(mut workers: Value, call: &WorkerCall) -> Value {
     let stored = &mut workers[0]["advertised_capabilities"];
     let mut tokens: Vec<String> = serde_json::from_str(stored.as_str().unwrap()).unwrap();
     tokens.truncate(call.advertised_capabilities.len());
-    *stored = leasehold::domain::json::dumps(&tokens).into();
+    *stored = leasehold::internal::domain::json::dumps(&tokens).into();
     workers
 }
 

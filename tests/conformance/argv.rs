@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use leasehold::domain::json;
-use leasehold::launch::{AllowList, LaunchContext, LaunchError, build_command};
-use leasehold::process::TaskCommand;
+use leasehold::internal::domain::json;
+use leasehold::internal::launch::{AllowList, LaunchContext, LaunchError, build_command};
+use leasehold::internal::process::TaskCommand;
 use serde_json::{Value, json};
 
 use crate::conformance::support::{Case, Outcome, Report};

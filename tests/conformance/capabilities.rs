@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use leasehold::domain::capability::{CapabilityClass, CapabilityClasses};
+use leasehold::internal::domain::capability::{CapabilityClass, CapabilityClasses};
 use serde_json::{Value, json};
 
 use crate::conformance::store_support::{classes, texts};

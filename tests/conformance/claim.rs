@@ -3,12 +3,13 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use leasehold::Config;
 use leasehold::Error;
 use leasehold::adr0071::WorkerCall;
-use leasehold::config::Config;
-use leasehold::domain::ending::{ExecuteError, Execution};
-use leasehold::domain::run::ClaimedTask;
-use leasehold::store::Run;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::ending::{ExecuteError, Execution};
+use leasehold::internal::domain::run::ClaimedTask;
+use leasehold::internal::store::Run;
 use serde_json::{Map, Value, json};
 use testkit::places::{CountedIds, Db, Engine, ManualClock, NOW};
 

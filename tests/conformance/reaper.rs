@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use leasehold::Config;
-use leasehold::store::TestHook;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::store::TestHook;
 use serde_json::{Map, Value, json};
 use testkit::places::Engine;
 

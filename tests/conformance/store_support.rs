@@ -1,9 +1,10 @@
 //! Writes the rows of a case into a store, and reads them back.
 
-use leasehold::domain::capability::{CapabilityClass, CapabilityClasses};
-use leasehold::domain::status::Status;
-use leasehold::store::ops::{find_task, list_tasks, list_workers, task_history};
-use leasehold::store::{HistoryEntry, Run};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::capability::{CapabilityClass, CapabilityClasses};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::ops::{find_task, list_tasks, list_workers, task_history};
+use leasehold::internal::store::{HistoryEntry, Run};
 use serde_json::{Map, Value, json};
 use testkit::places::{Db, Engine, Place, Raw};
 
@@ -114,7 +115,7 @@ fn values_of(row: &Map<String, Value>) -> String {
 fn stored(value: &Value) -> String {
     match value {
         Value::Array(_) | Value::Object(_) => {
-            literal(&Value::String(leasehold::domain::json::dumps(value)))
+            literal(&Value::String(leasehold::internal::domain::json::dumps(value)))
         }
         other => literal(other),
     }
@@ -154,7 +155,9 @@ pub fn class_named(name: &str) -> CapabilityClass {
 
 /// A task by column names. JSON columns have their stored text.
 pub fn columns(task: &Run) -> Map<String, Value> {
-    let text = |json: &Option<leasehold::store::JsonText>| json.as_ref().map(|text| text.0.clone());
+    let text = |json: &Option<leasehold::internal::store::JsonText>| {
+        json.as_ref().map(|text| text.0.clone())
+    };
     let row = json!({
         "id": task.id, "schedule_id": task.schedule_id, "invocation_id": task.invocation_id,
         "trigger_context": task.trigger_context.0, "action_kind": task.action_kind, "action_args": task.action_args.0,

@@ -1,6 +1,6 @@
 //! `submit.json`: each case submits one task to an empty store.
 
-use leasehold::domain::task::{TaskApplication, TaskSpec};
+use leasehold::internal::domain::task::{TaskApplication, TaskSpec};
 use leasehold::{Config, Error};
 use serde_json::{Value, json};
 use testkit::places::{Engine, NOW};

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::json;
+use leasehold::internal::domain::json;
 use serde_json::Value;
 
 /// The directory of the suites.

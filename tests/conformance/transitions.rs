@@ -1,7 +1,7 @@
 //! `transitions.json`: each case calls `transition()` once, on a store with at most one task.
 
-use leasehold::domain::json;
-use leasehold::domain::transition::{
+use leasehold::internal::domain::json;
+use leasehold::internal::domain::transition::{
     Patch, Precondition, Principal, PrincipalType, StateReason, TransitionRefusal,
     TransitionRequest, TransitionResult as Changed,
 };
@@ -159,7 +159,7 @@ fn outcome_name(result: &Result<Changed, Refused>) -> Value {
     })
 }
 
-fn returned(changed: &Changed, history: &[leasehold::store::HistoryEntry]) -> Value {
+fn returned(changed: &Changed, history: &[leasehold::internal::store::HistoryEntry]) -> Value {
     match changed {
         Changed::Applied { transition_id, event_id, previous, current } => {
             let hex = transition_id.len() == 32

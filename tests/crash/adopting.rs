@@ -7,11 +7,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use leasehold::domain::transition::Principal;
-use leasehold::guardian::{AttemptDir, Guardian};
-use leasehold::process::GuardianProgram;
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::guardian::{AttemptDir, Guardian};
+use leasehold::internal::process::GuardianProgram;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use leasehold::{Runtime, RuntimeConfig, Supervision};
 use rustix::process::Signal;
 use testkit::bench::{Bench, Worker, sh};
@@ -32,7 +33,7 @@ use crate::crash::tasks::{
 const WORDS: [&str; 2] = ["--concurrency", "4"];
 
 /// A task that records its start, and ends with `code` once there is a file `go`.
-fn waits(code: i32) -> leasehold::domain::task::TaskApplication {
+fn waits(code: i32) -> leasehold::internal::domain::task::TaskApplication {
     sh(format!("{STARTS}; until [ -e go ]; do sleep 0.1; done; exit {code}"))
 }
 

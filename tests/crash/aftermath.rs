@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
 
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::status::Status;
 use testkit::bench::{self, Bench};
 use testkit::machine;
 use testkit::polling::until;

@@ -4,8 +4,8 @@ use std::os::unix::process::CommandExt;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::transition::Principal;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::transition::Principal;
 use rustix::process::Signal;
 use testkit::bench::{Bench, Worker, sh};
 use testkit::polling::until;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use testkit::bench::{Bench, Worker, sh};
 use testkit::machine::kill;
 use testkit::polling::until;

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use leasehold::guardian::DEFAULT_LOG_CAP;
+use leasehold::internal::guardian::DEFAULT_LOG_CAP;
 use testkit::bench::{Bench, sh};
 use testkit::machine;
 use testkit::polling::until;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use leasehold::NewTask;
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use testkit::limits_used::most_at_once;
 use testkit::polling::until;
 use testkit::random::Chance;

@@ -3,7 +3,7 @@
 use std::process::{Child, Command};
 use std::time::Duration;
 
-use leasehold::domain::transition::Principal;
+use leasehold::internal::domain::transition::Principal;
 use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
 use testkit::bench::{Bench, Worker, sh};
 use testkit::polling::until;

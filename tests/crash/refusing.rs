@@ -3,7 +3,7 @@
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::settings::TaskSettings;
+use leasehold::internal::domain::settings::TaskSettings;
 use serde_json::json;
 use testkit::bench::{Bench, Worker, command, sh};
 use testkit::processes::write_program;

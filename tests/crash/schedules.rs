@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use testkit::polling::until;
 use testkit::random::Chance;
 

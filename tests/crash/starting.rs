@@ -1,10 +1,10 @@
 //! Workers that are killed between a claim and the start of its task.
 
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::settings::TaskSettings;
-use leasehold::ids::{IdSource, RandomIds};
-use leasehold::store::ops::{Claim, ClaimOutcome};
-use leasehold::store::{Mode, Moment, Store};
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::ids::{IdSource, RandomIds};
+use leasehold::internal::store::ops::{Claim, ClaimOutcome};
+use leasehold::internal::store::{Mode, Moment, Store};
 use rustix::process::Signal;
 use testkit::bench::{Bench, sh};
 use testkit::machine::{self, signal};

@@ -1,10 +1,10 @@
 //! Workers that are paused or dead for longer than a lease, as on a machine that sleeps.
 
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::kill_deadline::LeaseTimes;
-use leasehold::domain::task::TaskApplication;
-use leasehold::guardian::Guardian;
-use leasehold::process::BootTime;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::kill_deadline::LeaseTimes;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::guardian::Guardian;
+use leasehold::internal::process::BootTime;
 use rustix::process::Signal;
 use testkit::bench::{Bench, Worker, needing, sh};
 use testkit::machine;

@@ -1,9 +1,10 @@
 //! Tasks that record their starts, and checks of their results.
 
-use leasehold::domain::task::TaskApplication;
-use leasehold::guardian::AttemptDir;
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use testkit::bench::{Bench, Worker, sh};
 use testkit::polling::until;
 

@@ -6,17 +6,19 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use leasehold::domain::allow::AllowList;
-use leasehold::domain::ending::{ExecuteError, Execution};
-use leasehold::domain::settings::{TaskLimits, TaskSettings};
-use leasehold::domain::task::TaskApplication;
-use leasehold::domain::transition::Principal;
-use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
-use leasehold::launch::{Adapter, AdapterTask};
-use leasehold::process::GuardianProgram;
-use leasehold::runtime::Outside;
-use leasehold::store::ops::{Cancelled, list_attempts, task_history};
-use leasehold::store::{Query, Run, StoreUrl};
+use leasehold::internal::QueueExt;
+use leasehold::internal::RuntimeExt;
+use leasehold::internal::domain::allow::AllowList;
+use leasehold::internal::domain::ending::{ExecuteError, Execution};
+use leasehold::internal::domain::settings::{TaskLimits, TaskSettings};
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::guardian::{DEFAULT_LOG_CAP, Retention};
+use leasehold::internal::launch::{Adapter, AdapterTask};
+use leasehold::internal::process::GuardianProgram;
+use leasehold::internal::runtime::Outside;
+use leasehold::internal::store::ops::{Cancelled, list_attempts, task_history};
+use leasehold::internal::store::{Query, Run, StoreUrl};
 use leasehold::{Handle, NewTask, Runtime, RuntimeConfig, Supervision};
 use serde_json::{Value, json};
 use testkit::places::{Engine, Place, engines};
@@ -99,7 +101,8 @@ impl Host {
 
     fn submit(&self, args: Value, settings: TaskSettings) -> String {
         let mut app = TaskApplication::new("own", "host");
-        app.args = leasehold::domain::json::Value::from(args).as_object().unwrap().clone();
+        app.args =
+            leasehold::internal::domain::json::Value::from(args).as_object().unwrap().clone();
         self.waiting
             .block_on(self.handle().queue().submit(NewTask { settings, ..app.into() }))
             .unwrap()

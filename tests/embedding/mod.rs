@@ -6,8 +6,9 @@ mod process;
 mod studio;
 mod transactions;
 
-use leasehold::domain::status::Status;
-use leasehold::store::ops::list_tasks;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::ops::list_tasks;
 use serde_json::{Value, json};
 use studio::Studio;
 use testkit::places::{Place, engines};

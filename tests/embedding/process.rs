@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use leasehold::process::GuardianProgram;
+use leasehold::internal::process::GuardianProgram;
 use leasehold::{Error, NewTask, Queue, Runtime, RuntimeConfig, Supervision};
 use rustix::process::{Pid, WaitOptions, waitpid};
 use testkit::places::{Engine, Place, engines, wait};

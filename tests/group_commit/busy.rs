@@ -4,7 +4,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use leasehold::store::StoreError;
+use leasehold::internal::store::StoreError;
 use testkit::places::{Engine, Place, Raw};
 use testkit::processes::unhurried;
 
@@ -135,12 +135,15 @@ struct Locker {
     holder: std::sync::Arc<std::sync::Mutex<Option<Raw>>>,
 }
 
-impl leasehold::store::Operation for Locker {
+impl leasehold::internal::store::Operation for Locker {
     const NAME: &'static str = "test";
 
     type Output = crate::group_commit::operation::Outcome;
 
-    fn run(&self, conn: &mut leasehold::store::AnyConn) -> diesel::QueryResult<Self::Output> {
+    fn run(
+        &self,
+        conn: &mut leasehold::internal::store::AnyConn,
+    ) -> diesel::QueryResult<Self::Output> {
         use diesel::connection::{Connection, SimpleConnection};
         conn.batch_execute("ROLLBACK")?;
         let mut holder = self.holder.lock().unwrap();

@@ -1,13 +1,15 @@
 //! The connection is lost during COMMIT. The writer then checks in the store whether the batch was committed.
 
-use leasehold::config::Config;
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::status::Status;
-use leasehold::domain::task::{TaskApplication, TaskSpec};
-use leasehold::domain::transition::{Patch, Precondition, Principal, Transition, TransitionResult};
-use leasehold::store::ops::{ChangeStatus, Claim, ClaimOutcome, Renew, Submit};
-use leasehold::store::{Operation, StoreError};
+use leasehold::Config;
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::task::{TaskApplication, TaskSpec};
+use leasehold::internal::domain::transition::{
+    Patch, Precondition, Principal, Transition, TransitionResult,
+};
+use leasehold::internal::store::ops::{ChangeStatus, Claim, ClaimOutcome, Renew, Submit};
+use leasehold::internal::store::{Operation, StoreError};
 
 use crate::group_commit::operation::{Behaviour, Op, Outcome};
 use crate::group_commit::proxy::{Cut, Proxy};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use leasehold::store::StoreError;
+use leasehold::internal::store::StoreError;
 use testkit::places::{Engine, engines};
 
 use crate::group_commit::operation::{Behaviour, Op, Outcome};

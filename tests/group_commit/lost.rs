@@ -1,6 +1,6 @@
 //! The connection is lost before the commit. Nothing is stored, so the batch is repeated.
 
-use leasehold::store::StoreError;
+use leasehold::internal::store::StoreError;
 
 use crate::group_commit::operation::{Behaviour, Op};
 use crate::group_commit::support::{Answer, TestStore, all_done, five_with, five_writes};

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use diesel::QueryResult;
 use diesel::connection::{Connection, SimpleConnection, TransactionManager};
-use leasehold::store::{AnyConn, Evidence, Operation};
+use leasehold::internal::store::{AnyConn, Evidence, Operation};
 
 /// Does not fit into a database that may not grow.
 const TOO_MUCH: &str =

@@ -5,15 +5,15 @@ use std::sync::Arc;
 
 use diesel::connection::{InstrumentationEvent, set_default_instrumentation};
 use leasehold::Cost;
-use leasehold::domain::ending::{EndedBy, Ending, Execution, Usage};
-use leasehold::domain::notification::Notify;
-use leasehold::domain::run::Attempt;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::status::Status;
-use leasehold::store::ops::{
+use leasehold::internal::domain::ending::{EndedBy, Ending, Execution, Usage};
+use leasehold::internal::domain::notification::Notify;
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::ops::{
     AttemptEnd, Claim, ClaimOutcome, Finish, Outcome, StartTask, Submit, SubmitTasks, Submitted,
 };
-use leasehold::store::{Moment, StoredOutput};
+use leasehold::internal::store::{Moment, StoredOutput};
 use testkit::places::Engine;
 
 use crate::group_commit::commits::submit;

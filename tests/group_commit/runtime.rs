@@ -7,9 +7,10 @@ use std::time::Duration;
 
 use futures_util::future::{join, join_all, join4};
 use leasehold::Error;
-use leasehold::domain::task::TaskApplication;
-use leasehold::runtime::{ActorTestHook, Outside};
-use leasehold::store::TestHook;
+use leasehold::internal::RuntimeExt;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::runtime::{ActorTestHook, Outside};
+use leasehold::internal::store::TestHook;
 use leasehold::{Handle, Runtime, RuntimeConfig};
 use testkit::places::{Engine, Place, Raw, engines, wait};
 

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Write;
 use std::path::Path;
 
-use leasehold::store::StoreError;
+use leasehold::internal::store::StoreError;
 use testkit::places::{Engine, Place};
 use testkit::small_disk::SmallDisk;
 

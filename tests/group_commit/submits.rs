@@ -4,9 +4,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
 use leasehold::NewTask;
-use leasehold::domain::task::TaskApplication;
-use leasehold::ids::{IdSource, RandomIds};
-use leasehold::runtime::Outside;
+use leasehold::internal::RuntimeExt;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::ids::{IdSource, RandomIds};
+use leasehold::internal::runtime::Outside;
 use leasehold::{Config, Error, Runtime, RuntimeConfig};
 use serde_json::json;
 use testkit::places::{Db, Place, Raw, engines, wait};

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use leasehold::Runtime;
-use leasehold::store::{Job, Mode, Operation, Pending, Store, StoreError, StoreUrl};
+use leasehold::internal::store::{Job, Mode, Operation, Pending, Store, StoreError, StoreUrl};
 use testkit::places::{Engine, Place, Raw, engines};
 
 use crate::group_commit::operation::{Behaviour, Op, Outcome};

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::guardian::{GuardianEnd, GuardianSpec, StartError, kill_leftovers};
-use leasehold::process::End;
-use leasehold::process::cgroup::delegated;
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::guardian::{GuardianEnd, GuardianSpec, StartError, kill_leftovers};
+use leasehold::internal::process::End;
+use leasehold::internal::process::cgroup::delegated;
 use rustix::process::Signal;
 use testkit::skips::skip;
 

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::guardian::{BootTime, ForkServer, Guardian, GuardianEnd, StartError};
-use leasehold::process::GuardianProgram;
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::guardian::{BootTime, ForkServer, Guardian, GuardianEnd, StartError};
+use leasehold::internal::process::GuardianProgram;
 use rustix::process::Signal;
 
 use super::support::*;

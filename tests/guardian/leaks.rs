@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::process::direct::Running;
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::process::direct::Running;
 
 use super::support::*;
 
@@ -15,8 +15,12 @@ fn five_hundred_tasks_leak_nothing() {
             let spent = std::cell::Cell::new([Duration::ZERO; 4]);
             let one_task = async |attempt: i64| {
                 let begin = Instant::now();
-                let dir =
-                    leasehold::guardian::AttemptDir::create(slot.path(), "run-1", attempt, 1 << 20);
+                let dir = leasehold::internal::guardian::AttemptDir::create(
+                    slot.path(),
+                    "run-1",
+                    attempt,
+                    1 << 20,
+                );
                 let dir = dir.unwrap();
                 let created = Instant::now();
                 let spec = spec(command(["true"]));

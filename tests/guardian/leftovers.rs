@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::guardian::{GuardianEnd, Leftovers, LeftoversError, kill_leftovers};
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::guardian::{GuardianEnd, Leftovers, LeftoversError, kill_leftovers};
 use rustix::process::Signal;
 
 use super::support::*;
@@ -82,7 +82,7 @@ fn the_cleanup_never_signals_its_own_process() {
                 return;
             }
             let path = std::env::var_os("ATTEMPT_DIR").unwrap();
-            let dir = leasehold::guardian::AttemptDir::open(path.as_ref()).unwrap();
+            let dir = leasehold::internal::guardian::AttemptDir::open(path.as_ref()).unwrap();
             let mut child = std::process::Command::new("sleep").arg("300").spawn().unwrap();
             assert_eq!(kill_leftovers(&dir).await.unwrap().killed, 1, "only the child is killed");
             assert_eq!(

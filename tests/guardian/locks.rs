@@ -3,8 +3,8 @@
 use std::fs::File;
 use std::time::Duration;
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::guardian::{AttemptDir, DEFAULT_LOG_CAP, StartError};
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::guardian::{AttemptDir, DEFAULT_LOG_CAP, StartError};
 use rustix::process::Signal;
 
 use super::support::*;

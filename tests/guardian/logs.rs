@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::guardian::{BootTime, DEFAULT_LOG_CAP, LogPiece, LogStream};
-use leasehold::process::End;
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::guardian::{BootTime, DEFAULT_LOG_CAP, LogPiece, LogStream};
+use leasehold::internal::process::End;
 use testkit::small_disk::SmallDisk;
 
 use super::support::*;
@@ -225,7 +225,8 @@ fn a_full_disk_loses_the_log_and_not_the_result() {
     let Some(disk) = SmallDisk::new(2) else { return };
     local(async {
         let slot = disk.path().join("slot");
-        let dir = leasehold::guardian::AttemptDir::create(&slot, "run-1", 7, DEFAULT_LOG_CAP);
+        let dir =
+            leasehold::internal::guardian::AttemptDir::create(&slot, "run-1", 7, DEFAULT_LOG_CAP);
         let place = Place { slot: tempfile::tempdir().unwrap(), dir: dir.unwrap() };
         let script = "head -c 6000000 /dev/zero; echo end; exit 5";
         let record = run(&place, script).await;

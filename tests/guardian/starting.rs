@@ -6,9 +6,9 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use leasehold::guardian::{BootTime, ForkServer, StartError};
-use leasehold::process::GuardianProgram;
-use leasehold::process::{SpawnError, TaskCommand, TempFile};
+use leasehold::internal::guardian::{BootTime, ForkServer, StartError};
+use leasehold::internal::process::GuardianProgram;
+use leasehold::internal::process::{SpawnError, TaskCommand, TempFile};
 use rustix::io::Errno;
 use rustix::net::{SendAncillaryBuffer, SendAncillaryMessage, SendFlags, sendmsg};
 use rustix::process::Signal;

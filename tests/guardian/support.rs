@@ -5,12 +5,12 @@ use std::process::Command;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-use leasehold::guardian::{
+use leasehold::internal::guardian::{
     AttemptDir, Begun, BootTime, ConnectError, DEFAULT_LOG_CAP, ExitRecord, ForkServer, Glimpse,
     Guardian, GuardianEnd, GuardianSpec, LogPiece, LogStream, StartError,
 };
-use leasehold::process::direct::Running;
-use leasehold::process::{GuardianProgram, TaskCommand, TaskIdentity};
+use leasehold::internal::process::direct::Running;
+use leasehold::internal::process::{GuardianProgram, TaskCommand, TaskIdentity};
 
 pub(crate) use testkit::polling::{check, until_async};
 pub(crate) use testkit::processes::*;

@@ -3,10 +3,10 @@
 use std::os::fd::AsRawFd;
 use std::time::{Duration, Instant};
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::domain::settings::TaskLimits;
-use leasehold::guardian::LogStream;
-use leasehold::process::End;
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::domain::settings::TaskLimits;
+use leasehold::internal::guardian::LogStream;
+use leasehold::internal::process::End;
 use testkit::polling::{check, until_async};
 
 use super::support::*;
@@ -207,8 +207,10 @@ fn the_temporary_file_of_a_task_is_removed_with_it() {
     local(async {
         let place = place();
         let mut command = command(["/bin/sh", "-c", "cat \"$1\"; echo \"$1\"", "sh", ""]);
-        command.temp_file =
-            Some(leasehold::process::TempFile { argv_index: 4, contents: b"flow\n".to_vec() });
+        command.temp_file = Some(leasehold::internal::process::TempFile {
+            argv_index: 4,
+            contents: b"flow\n".to_vec(),
+        });
         let mut guardian = start(&place, &spec(command)).await;
         let record = record(guardian.exited().await);
         let seen = text(record.stdout.tail.bytes());

@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::guardian::BootTime;
-use leasehold::process::End;
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::guardian::BootTime;
+use leasehold::internal::process::End;
 use rustix::process::Signal;
 use testkit::skips::skip;
 

@@ -10,11 +10,11 @@ use std::process::{Child, Command, Stdio};
 use std::task::Poll;
 use std::time::{Duration, Instant};
 
-use leasehold::domain::ending::EndedBy;
-use leasehold::guardian::{
+use leasehold::internal::domain::ending::EndedBy;
+use leasehold::internal::guardian::{
     AttemptDir, BootTime, ConnectError, DEFAULT_LOG_CAP, Guardian, GuardianEnd, StartError,
 };
-use leasehold::process::End;
+use leasehold::internal::process::End;
 use rustix::net::{self, AddressFamily, SocketAddrUnix, SocketFlags, SocketType, socket_with};
 use rustix::process::Signal;
 use testkit::polling::{check, until_async};

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use leasehold::domain::task::TaskApplication;
+use leasehold::internal::domain::task::TaskApplication;
 use testkit::bench::{Bench, sh};
 
 /// A task that does `work` between the lines `start` and `end`.

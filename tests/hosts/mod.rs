@@ -11,7 +11,7 @@ mod server;
 use std::thread::sleep;
 use std::time::Duration;
 
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use testkit::bench::{Bench, needing};
 use testkit::places::Engine;
 use testkit::polling::{check, until};

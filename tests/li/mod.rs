@@ -10,8 +10,8 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use leasehold::domain::task::TaskApplication;
-use leasehold::store::Run;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::store::Run;
 use testkit::bench::{Bench, Worker};
 use testkit::places::Engine;
 use testkit::polling::until;

@@ -2,8 +2,8 @@
 
 use lease_model::rules::{Rules, Seen, Step};
 use lease_model::{Row, Status};
-use leasehold::domain::adoption::{self, SeenGuardian, SeenTask};
-use leasehold::domain::kill_deadline::LeaseTimes;
+use leasehold::internal::domain::adoption::{self, SeenGuardian, SeenTask};
+use leasehold::internal::domain::kill_deadline::LeaseTimes;
 
 pub const RULES: Rules = Rules { next_step, lifetime };
 

@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use leasehold::process::End;
-use leasehold::process::direct::{Running, run_to_end};
+use leasehold::internal::process::End;
+use leasehold::internal::process::direct::{Running, run_to_end};
 
 use super::support::*;
 

@@ -2,8 +2,8 @@
 
 use std::process::Command;
 
-use leasehold::process::direct::Running;
-use leasehold::process::{SpawnFault, TempFile};
+use leasehold::internal::process::direct::Running;
+use leasehold::internal::process::{SpawnFault, TempFile};
 
 use super::support::*;
 
@@ -174,13 +174,13 @@ fn the_temporary_file_is_private_and_always_removed() {
         assert_eq!(left(), 0);
 
         command.argv[0] = "/nowhere/program".into();
-        let error = leasehold::process::direct::run_to_end(&command).unwrap_err();
+        let error = leasehold::internal::process::direct::run_to_end(&command).unwrap_err();
         assert_eq!(fault_name(&error), "ProgramMissing");
         assert_eq!(left(), 0, "after a failed start");
 
         command.argv = vec!["sleep".into(), "99".into(), "{TMP}".into()];
         command.temp_file = Some(TempFile { argv_index: 3, contents: contents.clone() });
-        let error = leasehold::process::direct::run_to_end(&command).unwrap_err();
+        let error = leasehold::internal::process::direct::run_to_end(&command).unwrap_err();
         assert_eq!(*error.fault(), SpawnFault::NoPlaceholder { index: 3, len: 3 });
 
         command.argv = vec!["sh".into(), "-c".into(), "exec sleep 99".into(), "{TMP}".into()];

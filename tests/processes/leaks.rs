@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use leasehold::process::direct::{Running, run_to_end};
+use leasehold::internal::process::direct::{Running, run_to_end};
 
 use super::support::*;
 

@@ -1,6 +1,6 @@
 //! Output never blocks a task. The kept part is bounded and valid text.
 
-use leasehold::process::TAIL_BYTES;
+use leasehold::internal::process::TAIL_BYTES;
 
 use super::support::*;
 
@@ -33,7 +33,8 @@ fn a_flood_of_output_does_not_block_the_async_runtime() {
             sh("(echo; echo 1 > $OUT; exec yes) & echo >&2; echo 1 > $ERR; exec yes >&2");
         let [out, err] = files.clone();
         command.env = vec![("OUT".into(), out.into()), ("ERR".into(), err.into())];
-        let mut running = leasehold::process::direct::Running::spawn(&command, Vec::new()).unwrap();
+        let mut running =
+            leasehold::internal::process::direct::Running::spawn(&command, Vec::new()).unwrap();
         for file in &files {
             number_in(file).await;
         }

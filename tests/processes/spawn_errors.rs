@@ -4,8 +4,8 @@ use std::ffi::OsString;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use leasehold::process::direct::run_to_end;
-use leasehold::process::{SpawnError, SpawnFault, TaskCommand, TempFile};
+use leasehold::internal::process::direct::run_to_end;
+use leasehold::internal::process::{SpawnError, SpawnFault, TaskCommand, TempFile};
 
 use super::support::*;
 
@@ -167,7 +167,7 @@ fn a_lack_of_descriptors_is_not_a_failure_of_the_task() {
             // Each round has one more free descriptor, so each time another step fails.
             let mut refused = 0;
             loop {
-                match leasehold::process::direct::Running::spawn(&task, Vec::new()) {
+                match leasehold::internal::process::direct::Running::spawn(&task, Vec::new()) {
                     Ok(mut running) => {
                         assert_eq!(
                             running.wait().await.end.code(),

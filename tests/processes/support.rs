@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use leasehold::process::direct::{Running, run_to_end};
-use leasehold::process::{Ending, TaskCommand, TaskIdentity};
+use leasehold::internal::process::direct::{Running, run_to_end};
+use leasehold::internal::process::{Ending, TaskCommand, TaskIdentity};
 
 pub(crate) use testkit::polling::{check, until_async};
 pub(crate) use testkit::processes::*;

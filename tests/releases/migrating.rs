@@ -4,7 +4,7 @@ use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 use std::time::Instant;
 
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use testkit::places::{Db, Engine};
 
 use crate::releases::fixture::{FORMAT_1, FORMAT_2, Fixture, on_release, schema, texts};

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use leasehold::domain::event::EventId;
+use leasehold::internal::domain::event::EventId;
 use serde_json::{Value, json};
 use testkit::places::{Engine, Place};
 use testkit::polling::{check, until};

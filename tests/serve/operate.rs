@@ -1,7 +1,7 @@
 //! The dashboard operates the queue: batches, bulk actions, pauses, search, dependencies and new tasks.
 
 use leasehold::client::NewBatch;
-use leasehold::domain::allow::AllowList;
+use leasehold::internal::domain::allow::AllowList;
 use leasehold::types::Parameters;
 use leasehold::{Config, NewTask, Queue};
 use testkit::bench::{Bench, on_engines, on_sqlite};

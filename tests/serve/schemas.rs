@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use leasehold::domain::schedule::Overlap;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::schedule::Overlap;
+use leasehold::internal::domain::status::Status;
 use serde_json::{Value, json};
 use testkit::bench::on_sqlite;
 

@@ -6,7 +6,7 @@ use std::io::{BufRead, BufReader, Write};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hmac::{Hmac, KeyInit, Mac};
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use serde_json::json;
 use sha2::Sha256;
 use testkit::bench::on_sqlite;

@@ -3,7 +3,7 @@
 use futures_executor::block_on;
 use leasehold::Queue;
 use leasehold::client::Phase::{Parked, Running, Waiting};
-use leasehold::domain::reason::ReasonCode;
+use leasehold::internal::domain::reason::ReasonCode;
 use testkit::bench::on_engines;
 
 #[test]

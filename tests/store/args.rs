@@ -1,8 +1,8 @@
 //! Arguments are stored exactly, or refused before anything is written, alike on both engines.
 
 use leasehold::Error;
-use leasehold::domain::json::{self, Map, Value};
-use leasehold::domain::task::{SubmitRefusal, TaskApplication};
+use leasehold::internal::domain::json::{self, Map, Value};
+use leasehold::internal::domain::task::{SubmitRefusal, TaskApplication};
 use proptest::prelude::*;
 use proptest::test_runner::{Config, TestRunner};
 use testkit::places::{Db, Place, engines};

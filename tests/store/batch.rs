@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use diesel::connection::SimpleConnection;
 use diesel::result::QueryResult;
-use leasehold::store::ops::{find_task, list_tasks};
-use leasehold::store::{AnyConn, Operation, StoreError};
+use leasehold::internal::store::ops::{find_task, list_tasks};
+use leasehold::internal::store::{AnyConn, Operation, StoreError};
 use testkit::places::{Engine, Place, engines};
 use testkit::polling::{check, until};
 use testkit::processes::unhurried;

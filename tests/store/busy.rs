@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use diesel::result::QueryResult;
-use leasehold::store::{AnyConn, Operation, StoreError};
+use leasehold::internal::store::{AnyConn, Operation, StoreError};
 use testkit::places::{Engine, Place, engines, patiently};
 use testkit::processes::unhurried;
 

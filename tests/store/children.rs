@@ -4,7 +4,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 
-use leasehold::store::Mode;
+use leasehold::internal::store::Mode;
 
 use crate::store::disk;
 use crate::store::kit::{open_url, task};

@@ -6,8 +6,9 @@ use std::path::Path;
 
 use diesel::result::QueryResult;
 use leasehold::Error;
-use leasehold::store::ops::{Submit, list_tasks};
-use leasehold::store::{AnyConn, Mode, Operation, Store, StoreError, StoreUrl};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::store::ops::{Submit, list_tasks};
+use leasehold::internal::store::{AnyConn, Mode, Operation, Store, StoreError, StoreUrl};
 use testkit::places::{Engine, Place};
 use testkit::skips::skip;
 

@@ -1,8 +1,8 @@
 //! All 81 pairs of statuses, with and without a matching precondition.
 
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::TransitionResult;
-use leasehold::store::ops::{ChangeStatus, Rejected};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::TransitionResult;
+use leasehold::internal::store::ops::{ChangeStatus, Rejected};
 use testkit::places::{Place, Raw, engines};
 
 use crate::store::kit::{change, count, one, snapshot, store, submit};

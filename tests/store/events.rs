@@ -5,13 +5,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use diesel::result::QueryResult;
-use leasehold::domain::event::{CursorRefusal, EventId};
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::{
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::event::{CursorRefusal, EventId};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::{
     Patch, Precondition, Principal, StateReason, TransitionRequest, TransitionResult,
 };
-use leasehold::store::ops::{self, Cancelled, ClaimOutcome};
-use leasehold::store::{AnyConn, Event, Mode, Operation, Store};
+use leasehold::internal::store::ops::{self, Cancelled, ClaimOutcome};
+use leasehold::internal::store::{AnyConn, Event, Mode, Operation, Store};
 use leasehold::{Config, Error};
 use testkit::places::{Db, Engine, Place, Raw, engines};
 use testkit::polling::{check, until};

@@ -1,15 +1,15 @@
 //! The operations that workers and clients call often, and the indexes that their statements must use.
 
-use leasehold::domain::dispatch::DispatchStatus;
-use leasehold::domain::ending::{EndedBy, Execution, Usage};
-use leasehold::domain::idempotency_key::IdempotencyKey;
-use leasehold::domain::notification::{Backoff, Failed, Notify};
-use leasehold::domain::pause::{Pause, Pauses, Scope};
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::run::Attempt;
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
-use leasehold::store::{Moment, ops};
+use leasehold::internal::domain::dispatch::DispatchStatus;
+use leasehold::internal::domain::ending::{EndedBy, Execution, Usage};
+use leasehold::internal::domain::idempotency_key::IdempotencyKey;
+use leasehold::internal::domain::notification::{Backoff, Failed, Notify};
+use leasehold::internal::domain::pause::{Pause, Pauses, Scope};
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::store::{Moment, ops};
 use testkit::polling::{check, until};
 
 use crate::store::kit::{Watched, change, claim, submit, submit_requiring};

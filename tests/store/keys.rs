@@ -5,9 +5,9 @@ use std::sync::mpsc;
 use std::thread;
 
 use diesel::result::QueryResult;
-use leasehold::domain::status::Status;
-use leasehold::store::ops::{Claim, ClaimOutcome};
-use leasehold::store::{AnyConn, Operation};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::ops::{Claim, ClaimOutcome};
+use leasehold::internal::store::{AnyConn, Operation};
 use testkit::places::{Engine, Place, engines};
 use testkit::polling::{check, until};
 

@@ -4,7 +4,8 @@ use std::collections::{BTreeSet, HashSet};
 use std::hash::{BuildHasher, RandomState};
 use std::time::Duration;
 
-use leasehold::store::ops::list_tasks;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::store::ops::list_tasks;
 use testkit::places::{Engine, Place, engines};
 
 use crate::store::children::Beside;

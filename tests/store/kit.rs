@@ -7,15 +7,16 @@ use std::thread;
 
 use diesel::connection::{Connection, InstrumentationEvent, SimpleConnection};
 use diesel::{PgConnection, SqliteConnection};
-use leasehold::clock::SystemClock;
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::status::Status;
-use leasehold::domain::task::{SubmitRules, TaskApplication, TaskSpec};
-use leasehold::domain::transition::{Patch, Precondition, Principal, Transition};
-use leasehold::ids::RandomIds;
-use leasehold::store::{AnyConn, Mode, Operation, Query, Store, StoreError, StoreUrl};
-use leasehold::{Config, store::ops};
+use leasehold::Config;
+use leasehold::internal::clock::SystemClock;
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::task::{SubmitRules, TaskApplication, TaskSpec};
+use leasehold::internal::domain::transition::{Patch, Precondition, Principal, Transition};
+use leasehold::internal::ids::RandomIds;
+use leasehold::internal::store::ops;
+use leasehold::internal::store::{AnyConn, Mode, Operation, Query, Store, StoreError, StoreUrl};
 use testkit::places::{Db, Engine, Place, Raw, patiently};
 
 pub fn rules() -> SubmitRules {

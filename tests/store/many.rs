@@ -3,7 +3,9 @@
 use std::sync::{Arc, Mutex};
 
 use leasehold::NewTask;
-use leasehold::domain::task::TaskApplication;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::TaskSettingsExt;
+use leasehold::internal::domain::task::TaskApplication;
 use leasehold::{Config, Error};
 use serde_json::json;
 use testkit::places::{Db, Engine, Place, engines};

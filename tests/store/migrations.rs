@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use leasehold::store::Mode;
+use leasehold::internal::store::Mode;
 use testkit::places::{Engine, Place, Raw, engines, patiently};
 
 use crate::store::kit::{at_once, count, one, open, snapshot, task};
@@ -113,7 +113,7 @@ fn simultaneous_opens_of_a_fresh_store_all_succeed() {
             });
             let refused: Vec<String> = opened
                 .into_iter()
-                .filter_map(|open: Result<String, leasehold::store::StoreError>| {
+                .filter_map(|open: Result<String, leasehold::internal::store::StoreError>| {
                     Some(open.err()?.to_string())
                 })
                 .collect();

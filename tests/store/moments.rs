@@ -1,9 +1,9 @@
 //! The clock of the store decides when a lease expires.
 
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::run::Attempt;
-use leasehold::store::ops::{self, ClaimOutcome};
-use leasehold::store::{Mode, Moment, Store, StoreUrl};
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::store::ops::{self, ClaimOutcome};
+use leasehold::internal::store::{Mode, Moment, Store, StoreUrl};
 use testkit::places::{Engine, Place, engines};
 
 use crate::store::kit::{claim, submit};

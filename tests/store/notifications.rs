@@ -1,19 +1,20 @@
 //! Notifications in the store: each ended task has one, and only one sender at a time sends it.
 
-use leasehold::clock::Clock;
-use leasehold::domain::dispatch::DispatchStatus;
-use leasehold::domain::ending::{Ending, Execution};
-use leasehold::domain::notification::{Backoff, Failed, KIND, LATER, Notify};
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::run::Attempt;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::{
+use leasehold::internal::StateDbExt;
+use leasehold::internal::clock::Clock;
+use leasehold::internal::domain::dispatch::DispatchStatus;
+use leasehold::internal::domain::ending::{Ending, Execution};
+use leasehold::internal::domain::notification::{Backoff, Failed, KIND, LATER, Notify};
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::{
     DispatchPatch, DispatchPrecondition, Principal, PrincipalType, Transition, TransitionRequest,
     TransitionResult,
 };
-use leasehold::store::ops::{self, ChangeDispatch, Rejected, Taken};
-use leasehold::store::{Notification, Store};
+use leasehold::internal::store::ops::{self, ChangeDispatch, Rejected, Taken};
+use leasehold::internal::store::{Notification, Store};
 use leasehold::{Config, Error};
 use serde_json::json;
 use testkit::places::{Engine, Place, Raw, engines};
@@ -433,7 +434,7 @@ fn outbox_rows_of_others_are_ignored() {
              VALUES ('theirs', 'terminal_notify', 'x', '{}', 'pending', 0, 0),
                     ('dead', 'terminal_notify', 'x', '{}', 'dead_letter', 0, 0)",
         );
-        let now = (leasehold::clock::SystemClock.now() + 1e6).into();
+        let now = (leasehold::internal::clock::SystemClock.now() + 1e6).into();
         let due = store.read(&ops::due_notifications(now, ops::START)).unwrap().rows;
         let ids: Vec<&str> = due.iter().map(|notification| notification.id.as_str()).collect();
         assert_eq!(ids, ["end"]);

@@ -1,6 +1,6 @@
 //! Files that are not a usable store: each has its own error and is not changed.
 
-use leasehold::store::{Mode, StoreError};
+use leasehold::internal::store::{Mode, StoreError};
 use testkit::places::{Engine, Place};
 
 use crate::store::kit::{files, open, open_url, path, tables};

@@ -1,6 +1,6 @@
 //! PostgreSQL databases that are missing, foreign or unsafe.
 
-use leasehold::store::{Mode, StoreError};
+use leasehold::internal::store::{Mode, StoreError};
 use testkit::places::{Engine, Place, engines};
 
 use crate::store::kit::{open, open_url, snapshot, tables, task};

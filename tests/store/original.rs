@@ -4,14 +4,15 @@ use std::path::Path;
 
 use leasehold::Config;
 use leasehold::adr0071::WorkerCall;
-use leasehold::domain::ending::ExecuteError;
-use leasehold::domain::ending::Execution;
-use leasehold::domain::json;
-use leasehold::domain::run::ClaimedTask;
-use leasehold::domain::transition::Principal;
-use leasehold::ids::RandomIds;
-use leasehold::store::Mode;
-use leasehold::store::ops::{list_tasks, list_workers, task_history};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::ending::ExecuteError;
+use leasehold::internal::domain::ending::Execution;
+use leasehold::internal::domain::json;
+use leasehold::internal::domain::run::ClaimedTask;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::ids::RandomIds;
+use leasehold::internal::store::Mode;
+use leasehold::internal::store::ops::{list_tasks, list_workers, task_history};
 use serde_json::{Map, Value, json};
 use testkit::places::{Db, Engine, ManualClock, Place, Raw};
 
@@ -56,7 +57,9 @@ fn assert_same(table: &str, key: &str, got: Vec<Value>) {
 }
 
 fn assert_reads_every_row(queue: &mut Db, raw: &mut Raw) {
-    let text = |json: &Option<leasehold::store::JsonText>| json.as_ref().map(|text| text.0.clone());
+    let text = |json: &Option<leasehold::internal::store::JsonText>| {
+        json.as_ref().map(|text| text.0.clone())
+    };
     let tasks = queue.read(&list_tasks(vec![], 1_000)).unwrap();
     let history = tasks.iter().flat_map(|task| queue.read(&task_history(task.id.clone())).unwrap());
     let history = history
@@ -252,7 +255,8 @@ fn tasks_of_a_migrated_store_run_with_their_exact_arguments() {
     assert!(queue.cancel_task(&cancelled, &Principal::operator("test")).unwrap());
 
     let mut call = WorkerCall::new("host:0000000a", &config);
-    call.execution_targets = leasehold::domain::task::EXECUTION_TARGETS.map(str::to_owned).to_vec();
+    call.execution_targets =
+        leasehold::internal::domain::task::EXECUTION_TARGETS.map(str::to_owned).to_vec();
     for task in &queued {
         let tokens = task["required_capabilities"].as_str().unwrap();
         call.advertised_capabilities.extend(serde_json::from_str::<Vec<String>>(tokens).unwrap());

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use diesel::connection::{Connection, InstrumentationEvent};
-use leasehold::domain::capability::CapabilityClasses;
-use leasehold::domain::claim_plan::Offer;
-use leasehold::store::{Query, ops};
+use leasehold::internal::domain::capability::CapabilityClasses;
+use leasehold::internal::domain::claim_plan::Offer;
+use leasehold::internal::store::{Query, ops};
 use testkit::places::{Place, engines};
 
 use crate::store::kit::{Watched, submit};

@@ -6,14 +6,15 @@ use std::time::{Duration, Instant};
 
 use leasehold::Config;
 use leasehold::adr0071::WorkerCall;
-use leasehold::domain::ending::{ExecuteError, Execution};
-use leasehold::domain::pause::Scope;
-use leasehold::domain::run::ClaimedTask;
-use leasehold::domain::status::Status;
-use leasehold::domain::task::TaskApplication;
-use leasehold::domain::transition::Principal;
-use leasehold::store::ops::{ClaimOutcome, Heartbeat, Paused, Resume, list_tasks};
-use leasehold::store::{Operation, Store};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::ending::{ExecuteError, Execution};
+use leasehold::internal::domain::pause::Scope;
+use leasehold::internal::domain::run::ClaimedTask;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::store::ops::{ClaimOutcome, Heartbeat, Paused, Resume, list_tasks};
+use leasehold::internal::store::{Operation, Store};
 use testkit::places::{Db, Engine, NOW, Place, engines};
 use testkit::polling::until;
 

@@ -10,18 +10,19 @@ use std::time::Duration;
 
 use leasehold::adr0071::WorkerCall;
 use leasehold::client::HistoryFate;
-use leasehold::clock::Clock;
-use leasehold::domain::allow::AllowList;
-use leasehold::domain::consistency::Fault;
-use leasehold::domain::ending::ExecuteError;
-use leasehold::domain::ending::Execution;
-use leasehold::domain::notification::{LATER, Notify};
-use leasehold::domain::pruning::Pruning;
-use leasehold::domain::redrive::NewTry;
-use leasehold::domain::run::ClaimedTask;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::transition::Principal;
-use leasehold::store::ops::{
+use leasehold::internal::StateDbExt;
+use leasehold::internal::clock::Clock;
+use leasehold::internal::domain::allow::AllowList;
+use leasehold::internal::domain::consistency::Fault;
+use leasehold::internal::domain::ending::ExecuteError;
+use leasehold::internal::domain::ending::Execution;
+use leasehold::internal::domain::notification::{LATER, Notify};
+use leasehold::internal::domain::pruning::Pruning;
+use leasehold::internal::domain::redrive::NewTry;
+use leasehold::internal::domain::run::ClaimedTask;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::store::ops::{
     START, Verify, due_notifications, list_notifications, list_tasks, next_notification,
     notification_of, task_history,
 };
@@ -288,7 +289,7 @@ fn lionagi_and_leasehold_ignore_each_others_notifications() {
             ours.id
         ));
         assert_eq!(ask(&["retry", &ours.id])["retried"], true);
-        let now = leasehold::clock::SystemClock.now().into();
+        let now = leasehold::internal::clock::SystemClock.now().into();
         let due = queue.read(&due_notifications(now, START)).unwrap().rows;
         assert_eq!((due.len(), due[0].id.as_str(), due[0].attempt), (1, ours.id.as_str(), 0));
         assert_eq!(verified(&mut queue), []);

@@ -3,11 +3,11 @@
 use std::sync::{Arc, Barrier};
 use std::thread;
 
-use leasehold::domain::run::Attempt;
-use leasehold::domain::status::Status;
-use leasehold::ids::RandomIds;
-use leasehold::store::Moment;
-use leasehold::store::ops::{self, ClaimOutcome};
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::ids::RandomIds;
+use leasehold::internal::store::Moment;
+use leasehold::internal::store::ops::{self, ClaimOutcome};
 use testkit::places::{Db, ManualClock, Place, engines, patiently};
 
 use crate::store::kit::{

@@ -5,8 +5,10 @@ use std::time::Instant;
 
 use diesel::connection::SimpleConnection;
 use diesel::result::QueryResult;
-use leasehold::store::ops::{Claim, StartTask, find_task};
-use leasehold::store::{AnyConn, Job, Mode, Moment, Operation, Pending, Query, Store, StoreError};
+use leasehold::internal::store::ops::{Claim, StartTask, find_task};
+use leasehold::internal::store::{
+    AnyConn, Job, Mode, Moment, Operation, Pending, Query, Store, StoreError,
+};
 use testkit::polling::PATIENCE;
 
 use crate::store::kit::{claim, count, open_url, store, submit, task};

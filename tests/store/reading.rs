@@ -1,7 +1,8 @@
 //! Reading changes nothing and never waits.
 
-use leasehold::store::ops::{busy_keys, list_tasks};
-use leasehold::store::{Mode, StoreError};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::store::ops::{busy_keys, list_tasks};
+use leasehold::internal::store::{Mode, StoreError};
 use testkit::places::{Engine, Place, engines};
 
 use crate::store::kit::{files, open, path, snapshot, task};

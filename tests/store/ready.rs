@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use leasehold::domain::capability::CapabilityClasses;
-use leasehold::domain::claim_plan::{Offer, in_queue_order};
-use leasehold::domain::ready::{NAME_CHARS, ReadyClass};
-use leasehold::store::ops::{Outstanding, ready_classes, ready_tasks};
+use leasehold::internal::domain::capability::CapabilityClasses;
+use leasehold::internal::domain::claim_plan::{Offer, in_queue_order};
+use leasehold::internal::domain::ready::{NAME_CHARS, ReadyClass};
+use leasehold::internal::store::ops::{Outstanding, ready_classes, ready_tasks};
 use testkit::places::{Place, Raw, engines};
 
 use crate::store::kit::store;
@@ -19,7 +19,7 @@ fn insert(raw: &mut Raw, id: &str, [target, needs, key, at]: [&str; 4]) {
     ));
 }
 
-fn all_classes(store: &mut leasehold::store::Store) -> Vec<ReadyClass> {
+fn all_classes(store: &mut leasehold::internal::store::Store) -> Vec<ReadyClass> {
     let (mut all, mut next) = (Vec::new(), Some(String::new()));
     while let Some(after) = next {
         let page = store.read(&ready_classes(after)).unwrap();

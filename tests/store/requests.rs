@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use leasehold::domain::dispatch::DispatchStatus;
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::transition::{
+use leasehold::internal::domain::dispatch::DispatchStatus;
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::transition::{
     DispatchPatch, DispatchPrecondition, DispatchTransition, Patch, Precondition, Principal,
     StateReason, TransitionRequest, TransitionResult,
 };

@@ -6,27 +6,29 @@ mod oracle;
 
 use std::collections::HashSet;
 
-use leasehold::domain::capability::CapabilityClasses;
-use leasehold::domain::claim_plan::{Offer, in_queue_order};
-use leasehold::domain::dispatch::DispatchStatus;
-use leasehold::domain::ending::{EndedBy, Ending, Execution, Usage};
-use leasehold::domain::idempotency_key::IdempotencyKey;
-use leasehold::domain::notification::Notify;
-use leasehold::domain::pause::{Pause, Pauses, Scope};
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::retry::RetryPolicy;
-use leasehold::domain::run::Attempt;
-use leasehold::domain::settings::{TaskSettings, When};
-use leasehold::domain::status::Status;
-use leasehold::domain::task::TaskSpec;
-use leasehold::domain::transition::{Patch, Precondition, Principal, Transition, TransitionResult};
-use leasehold::store::ops::{
+use leasehold::internal::domain::capability::CapabilityClasses;
+use leasehold::internal::domain::claim_plan::{Offer, in_queue_order};
+use leasehold::internal::domain::dispatch::DispatchStatus;
+use leasehold::internal::domain::ending::{EndedBy, Ending, Execution, Usage};
+use leasehold::internal::domain::idempotency_key::IdempotencyKey;
+use leasehold::internal::domain::notification::Notify;
+use leasehold::internal::domain::pause::{Pause, Pauses, Scope};
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::retry::RetryPolicy;
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::settings::{TaskSettings, When};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::task::TaskSpec;
+use leasehold::internal::domain::transition::{
+    Patch, Precondition, Principal, Transition, TransitionResult,
+};
+use leasehold::internal::store::ops::{
     Adopt, AttemptEnd, Cancel, Cancelled, ChangeStatus, Claim, ClaimOutcome, Counted, Finish, Loss,
     Outcome, PageStart, Paused, Reap, Rejected, RemoveEvents, Renew, Resume, START, StorePause,
     Submit, SubmitTasks, Submitted, Verify, WakeTask, claimable_tasks, due_tasks, expired_leases,
     find_task, list_pauses, ready_classes, ready_tasks, task_history,
 };
-use leasehold::store::{Operation, Query, Store};
+use leasehold::internal::store::{Operation, Query, Store};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use proptest::test_runner::{Config as Cases, TestCaseError, TestRunner};

@@ -1,10 +1,11 @@
 //! Steps of workflows and reports of workers: who may write them, and when they are removed.
 
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::run::Attempt;
-use leasehold::domain::status::Status;
-use leasehold::store::ops;
-use leasehold::store::ops::{StepRecord, StoreSteps, list_steps};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::ops;
+use leasehold::internal::store::ops::{StepRecord, StoreSteps, list_steps};
 use testkit::places::{Db, Place, engines};
 
 use crate::store::kit::{claim, submit};

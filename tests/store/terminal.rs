@@ -1,8 +1,8 @@
 //! On our own stores an ended task never changes, and every lease has an expiry.
 
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
-use leasehold::store::ops::{ClaimOutcome, Counted, ExpiredLease, Reap};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::store::ops::{ClaimOutcome, Counted, ExpiredLease, Reap};
 use testkit::places::{Engine, Place, Raw, engines};
 
 use crate::store::kit::{change, claim, snapshot, store};

@@ -3,11 +3,12 @@
 use std::collections::HashSet;
 
 use leasehold::Config;
-use leasehold::domain::pause::Scope;
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
-use leasehold::domain::why::{Short, short};
-use leasehold::store::ops::{SeeCircumstances, list_tasks};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::pause::Scope;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::domain::why::{Short, short};
+use leasehold::internal::store::ops::{SeeCircumstances, list_tasks};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
@@ -146,7 +147,7 @@ fn fill(place: &Place, world: &World) {
 }
 
 /// A second implementation of `short`: the first finding that blocks, or else the place in the queue.
-fn expected_short(found: &[leasehold::domain::why::Finding]) -> Option<Short> {
+fn expected_short(found: &[leasehold::internal::domain::why::Finding]) -> Option<Short> {
     for finding in found {
         if finding.blocks {
             return Some(finding.short.clone());

@@ -1,8 +1,8 @@
 //! Kinds of tasks, and the workers that can run them.
 
 use leasehold::Config;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::task::TaskApplication;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::task::TaskApplication;
 use serde_json::json;
 use testkit::bench::{Bench, on_engines, sh};
 use testkit::places::Db;
@@ -45,7 +45,8 @@ fn a_task_without_an_adapter_stays_queued_says_so_and_blocks_no_other() {
 /// A task of the custom kind `own`.
 fn own(args: &serde_json::Value) -> TaskApplication {
     let mut app = TaskApplication::new("own", "host");
-    app.args = leasehold::domain::json::Value::from(args.clone()).as_object().unwrap().clone();
+    app.args =
+        leasehold::internal::domain::json::Value::from(args.clone()).as_object().unwrap().clone();
     app
 }
 

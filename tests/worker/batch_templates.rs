@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use leasehold::client::NewBatch;
-use leasehold::domain::json::Value;
+use leasehold::internal::domain::json::Value;
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use leasehold::{NewTask, Spec};
 

@@ -4,8 +4,8 @@ use std::fs;
 use std::time::{Duration, UNIX_EPOCH};
 
 use leasehold::client::{HistoryFate, NewBatch, RetryOptions, RetryReport, Selection};
-use leasehold::domain::allow::AllowList;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::allow::AllowList;
+use leasehold::internal::domain::status::Status;
 use leasehold::types::{Batch, Parameters, Principal};
 use leasehold::{Config, Error, NewTask, Queue};
 use serde_json::json;

@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use diesel::connection::{InstrumentationEvent, set_default_instrumentation};
-use leasehold::process::GuardianProgram;
+use leasehold::internal::process::GuardianProgram;
 use leasehold::{Runtime, RuntimeConfig, Supervision};
 use testkit::bench::{Bench, command};
 use testkit::places::{Engine, all_engines};

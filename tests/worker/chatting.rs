@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use leasehold::domain::notification::SigningKey;
+use leasehold::internal::domain::notification::SigningKey;
 use testkit::bench::{Bench, on_engines, on_sqlite};
 use testkit::chats::{self, TOKEN, answer, shown};
 use testkit::polling::{check, until};

@@ -1,7 +1,7 @@
 //! Two attempts of a task never run at once, whatever its row says.
 
-use leasehold::domain::task::TaskApplication;
-use leasehold::process::machine_lock::LockDir;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::process::machine_lock::LockDir;
 use testkit::bench::{Bench, on_engines, sh};
 use testkit::machine;
 use testkit::polling::until;

@@ -1,8 +1,9 @@
 //! Attempt directories that a power failure damaged, and cleanups that fail at first.
 
-use leasehold::guardian::AttemptDir;
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use rustix::process::Signal;
 use testkit::bench::{Bench, on_engines, sh};
 use testkit::machine;

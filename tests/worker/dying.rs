@@ -2,9 +2,10 @@
 
 use std::time::Instant;
 
-use leasehold::guardian::AttemptDir;
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use rustix::process::Signal;
 use testkit::bench::{Bench, needing, on_engines, sh};
 use testkit::machine;

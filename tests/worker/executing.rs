@@ -2,8 +2,8 @@
 
 use std::os::unix::fs::PermissionsExt;
 
-use leasehold::domain::task::TaskApplication;
-use leasehold::store::Run;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::store::Run;
 use rustix::process::Signal;
 use testkit::bench::{Bench, command, on_engines, on_postgres, on_sqlite, sh};
 use testkit::machine;

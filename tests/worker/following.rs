@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use leasehold::domain::allow::AllowList;
+use leasehold::internal::domain::allow::AllowList;
 use leasehold::{EventReader, Runtime, RuntimeConfig};
 use testkit::bench::{Bench, command, on_engines};
 use testkit::polling::until;

@@ -3,7 +3,7 @@
 use std::fs;
 
 use leasehold::NewTask;
-use leasehold::domain::task::TaskApplication;
+use leasehold::internal::domain::task::TaskApplication;
 use testkit::bench::{Bench, Worker, needing, on_engines, on_sqlite, sh};
 use testkit::gpus::{program, uuid, worker};
 use testkit::machine;

@@ -1,8 +1,8 @@
 //! `--host` of tasks, pauses and lists. Other hosts exist only as rows of the store.
 
 use leasehold::host_name;
-use leasehold::store::ops::{Heartbeat, WorkerReport};
-use leasehold::store::{Mode, Store};
+use leasehold::internal::store::ops::{Heartbeat, WorkerReport};
+use leasehold::internal::store::{Mode, Store};
 use serde_json::Value;
 use testkit::bench::{Bench, on_engines, on_sqlite};
 

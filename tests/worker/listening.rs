@@ -1,7 +1,7 @@
 //! On PostgreSQL, notifications replace polling for as long as they arrive.
 
-use leasehold::domain::pause::Scope;
-use leasehold::domain::transition::Principal;
+use leasehold::internal::domain::pause::Scope;
+use leasehold::internal::domain::transition::Principal;
 use testkit::bench::{Bench, Worker, command, needing, on_postgres, sh};
 use testkit::machine::{thread_wakeups, until_woken};
 use testkit::polling::{check, until};

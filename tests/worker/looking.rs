@@ -1,8 +1,9 @@
 //! `leasehold runs` lists running tasks and does not disturb them.
 
-use leasehold::guardian::AttemptDir;
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use testkit::bench::{Bench, on_engines, on_sqlite, sh};
@@ -10,7 +11,7 @@ use testkit::machine;
 use testkit::polling::until;
 
 /// A task that starts a child, writes its own pid to `starts`, and exits with `code` when the file `go` exists.
-fn waits(code: i32) -> leasehold::domain::task::TaskApplication {
+fn waits(code: i32) -> leasehold::internal::domain::task::TaskApplication {
     let script = format!(
         "sleep 600 & echo $LEASEHOLD_TASK_ID $$ >>starts; until [ -e go ]; do sleep 0.1; done; exit {code}"
     );

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use leasehold::domain::allow::AllowList;
-use leasehold::domain::capability::CapabilityClass;
-use leasehold::domain::task::TaskApplication;
-use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
-use leasehold::process::GuardianProgram;
+use leasehold::internal::domain::allow::AllowList;
+use leasehold::internal::domain::capability::CapabilityClass;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::guardian::{DEFAULT_LOG_CAP, Retention};
+use leasehold::internal::process::GuardianProgram;
 use leasehold::{Runtime, RuntimeConfig, Supervision};
 use rustix::process::Signal;
 use testkit::bench::{Bench, Worker, needing, on_engines, on_sqlite, sh};
@@ -329,7 +329,7 @@ fn the_default_lock_directory_is_the_machine_s_or_in_the_state_directory() {
             let log = worker.log();
             log.lines().find(|line| line.contains("ready")).unwrap().to_owned()
         };
-        let shared = Path::new(leasehold::process::machine_lock::SHARED);
+        let shared = Path::new(leasehold::internal::process::machine_lock::SHARED);
         let own = bench.file(".local/state/leasehold/locks");
         let line = ready(&[]);
         let used = [shared, &own]

@@ -6,9 +6,10 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use leasehold::domain::notification::SigningKey;
-use leasehold::store::Notification;
-use leasehold::store::ops::{list_notifications, notification_history, notification_of};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::notification::SigningKey;
+use leasehold::internal::store::Notification;
+use leasehold::internal::store::ops::{list_notifications, notification_history, notification_of};
 use rustix::net::{AddressFamily, SocketFlags, SocketType, bind, listen, socket_with};
 use rustix::process::Signal;
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
@@ -67,7 +68,7 @@ fn until_status(bench: &Bench, task_id: &str, status: &str) -> Notification {
 /// A notification's history as `from>to reason`.
 fn steps(bench: &Bench, id: &str) -> Vec<String> {
     let history = bench.queue().read(&notification_history(id.into())).unwrap();
-    let step = |transition: leasehold::store::HistoryEntry| {
+    let step = |transition: leasehold::internal::store::HistoryEntry| {
         format!(
             "{}>{} {}",
             transition.previous_status.unwrap(),

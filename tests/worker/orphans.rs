@@ -1,7 +1,8 @@
 //! Tasks whose worker exits while another one with the same state directory is running.
 
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use rustix::process::Signal;
 use testkit::bench::{needing, on_engines, on_sqlite, sh};
 use testkit::polling::{check, until};

@@ -3,8 +3,9 @@
 use std::fs::File;
 use std::process::Output;
 
-use leasehold::process::slot::Slot;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::ops::store_id;
 use testkit::bench::{Bench, on_engines, sh};
 use testkit::polling::until;
 

@@ -1,7 +1,7 @@
 //! Pauses while workers run.
 
-use leasehold::domain::pause::Scope;
-use leasehold::domain::transition::Principal;
+use leasehold::internal::domain::pause::Scope;
+use leasehold::internal::domain::transition::Principal;
 use testkit::bench::{command, on_engines, sh};
 
 use crate::worker::support::{printed, until_logged};
@@ -37,8 +37,8 @@ fn until_empty_does_not_wait_for_paused_tasks() {
         let held = bench.submit(&command("true", &[]));
         let later = bench.program(["submit", "--after", "1h", "command", "--", "true"]).output();
         assert!(later.unwrap().status.success());
-        let other =
-            bench.submit(&leasehold::domain::task::TaskApplication::new("agent", "daytona"));
+        let other = bench
+            .submit(&leasehold::internal::domain::task::TaskApplication::new("agent", "daytona"));
         bench
             .queue()
             .pause(Scope::kind("command").unwrap(), Principal::operator("ada"), None)

@@ -7,10 +7,11 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use leasehold::Config;
-use leasehold::clock::SystemClock;
-use leasehold::ids::RandomIds;
-use leasehold::store::Mode;
-use leasehold::store::ops::list_tasks;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::clock::SystemClock;
+use leasehold::internal::ids::RandomIds;
+use leasehold::internal::store::Mode;
+use leasehold::internal::store::ops::list_tasks;
 use testkit::bench::{Bench, command, on_engines, on_sqlite};
 use testkit::places::Db;
 use testkit::polling::until;

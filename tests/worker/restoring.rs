@@ -3,7 +3,8 @@
 use std::fs;
 
 use leasehold::Config;
-use leasehold::store::ops::task_history;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::store::ops::task_history;
 use testkit::bench::{Worker, on_sqlite, sh};
 use testkit::places::Db;
 

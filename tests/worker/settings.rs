@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
-use leasehold::store::Run;
+use leasehold::internal::store::Run;
 use testkit::bench::{Bench, Worker, on_engines};
 
 use crate::worker::support::printed;

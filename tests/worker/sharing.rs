@@ -6,7 +6,7 @@ use std::process::Output;
 
 use leasehold::Queue;
 use leasehold::client::{LogChunk, LogCursor, LogEntry, LogNote, LogOptions, LogStart, LogStream};
-use leasehold::store::StoreUrl;
+use leasehold::internal::store::StoreUrl;
 use testkit::bench::{Bench, on_engines, on_sqlite};
 use testkit::places::wait;
 use testkit::polling::{check, until};

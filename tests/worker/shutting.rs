@@ -6,10 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use leasehold::domain::ending::{EndedBy, Execution};
-use leasehold::domain::task::TaskApplication;
-use leasehold::runtime::{Launched, Launcher, Orders, Outside, TaskEnd, TaskStart};
-use leasehold::store::ops::list_tasks;
+use leasehold::internal::RuntimeExt;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::ending::{EndedBy, Execution};
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::runtime::{Launched, Launcher, Orders, Outside, TaskEnd, TaskStart};
+use leasehold::internal::store::ops::list_tasks;
 use leasehold::{Runtime, RuntimeConfig};
 use testkit::bench::on_sqlite;
 use testkit::polling::until;

@@ -1,6 +1,6 @@
 //! Tasks that a worker cannot start stay queued for a worker that can.
 
-use leasehold::domain::task::TaskApplication;
+use leasehold::internal::domain::task::TaskApplication;
 use serde_json::json;
 use testkit::bench::{Bench, Worker, command, on_engines};
 use testkit::polling::until;

@@ -3,9 +3,10 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use leasehold::guardian::AttemptDir;
-use leasehold::process::LockTable;
-use leasehold::store::ops::store_id;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::LockTable;
+use leasehold::internal::store::ops::store_id;
 use rustix::process::{Pid, Signal, kill_process};
 use testkit::bench::{Bench, sh};
 use testkit::places::Engine;

@@ -3,6 +3,7 @@
 use std::fs;
 
 use leasehold::client::Selection;
+use leasehold::internal::QueueExt;
 use leasehold::{Error, Patch, Queue};
 use testkit::bench::{Bench, on_engines, on_sqlite};
 use testkit::gpus::{FAIL_ON_BAD_GPU, worker};

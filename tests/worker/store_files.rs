@@ -7,8 +7,9 @@ use std::path::PathBuf;
 use std::process::Stdio;
 
 use diesel::connection::{Connection, SimpleConnection};
-use leasehold::store::Mode;
-use leasehold::store::ops::list_tasks;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::store::Mode;
+use leasehold::internal::store::ops::list_tasks;
 use leasehold::{NewTask, Queue};
 use rustix::process::Signal;
 use testkit::bench::Worker;
@@ -278,7 +279,9 @@ fn nobody_joins_an_idle_program_whose_files_are_lost() {
         {
             scope.spawn(move || {
                 let home = Home::new();
-                let idle = leasehold::store::Store::open(&home.0.store_url(), Mode::Write).unwrap();
+                let idle =
+                    leasehold::internal::store::Store::open(&home.0.store_url(), Mode::Write)
+                        .unwrap();
                 home.ok(&["backup", "old.db"]);
                 home.sh(loss);
                 home.refused(&["add", "true"], reason);

@@ -2,7 +2,7 @@
 
 use std::os::unix::fs::PermissionsExt;
 
-use leasehold::domain::task::TaskApplication;
+use leasehold::internal::domain::task::TaskApplication;
 use rustix::process::Signal;
 use serde_json::json;
 use testkit::bench::{Bench, Worker, command, on_engines, sh};

@@ -1,9 +1,10 @@
 //! Workflows: the steps run in order, a finished step never runs again, and no step leaves a process.
 
-use leasehold::domain::settings::{TaskLimits, TaskSettings};
-use leasehold::domain::task::TaskApplication;
-use leasehold::domain::transition::Principal;
-use leasehold::store::ops::list_steps;
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::settings::{TaskLimits, TaskSettings};
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::store::ops::list_steps;
 use rustix::process::Signal;
 use serde_json::{Value, json};
 use testkit::bench::{Bench, on_engines, on_sqlite};
@@ -248,7 +249,7 @@ fn a_retry_resumes_at_the_failed_step() {
     on_engines(|bench| {
         let second = format!("{NOTES}; [ $LEASEHOLD_ATTEMPT -gt 1 ] || exit 75");
         let app = workflow(&[("one", NOTES), ("two", &second), ("three", NOTES)]);
-        let retry = leasehold::domain::retry::RetryPolicy {
+        let retry = leasehold::internal::domain::retry::RetryPolicy {
             max_failures: 3,
             base: 0.01,
             ..Default::default()

@@ -84,8 +84,8 @@ fn the_tasks_from_todo_wait_after_the_first_fault_until_they_are_resumed() {
 fn the_pause_of_another_host_stops_nothing_here() {
     in_repo_on_engines(|repo| {
         queue_list(repo, "* ; touch x\n");
-        let scope = leasehold::domain::pause::Scope::Todo("elsewhere".parse().unwrap());
-        let by = leasehold::domain::transition::Principal::system("worker");
+        let scope = leasehold::internal::domain::pause::Scope::Todo("elsewhere".parse().unwrap());
+        let by = leasehold::internal::domain::transition::Principal::system("worker");
         futures_executor::block_on(repo.queue().pause(scope, by, None)).unwrap();
         repo.work();
         assert_eq!(repo.changes(MERGED), "A x");

@@ -1,5 +1,6 @@
 //! Stacked work: each turn starts from the newest code, rows follow each other, and the merged branch stays fit to take.
 
+use leasehold::internal::QueueExt;
 use std::fs;
 
 use testkit::polling::{check, until};

@@ -1,7 +1,7 @@
 //! The output of coding agents.
 
 use jiff::tz::TimeZone;
-use leasehold::agents::{AGENTS, Summary, Transcript};
+use leasehold::internal::agents::{AGENTS, Summary, Transcript};
 
 /// The size of reads does not matter, and a result is safe to store and to resume. The first byte chooses the agent, and the
 /// second the size of reads.

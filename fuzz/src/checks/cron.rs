@@ -1,7 +1,7 @@
 //! Cron expressions.
 
 use jiff::SignedDuration;
-use leasehold::domain::cron::Cron;
+use leasehold::internal::domain::cron::Cron;
 
 /// An accepted expression fires, and `next` and `latest` agree on when.
 pub fn check(input: &[u8]) {

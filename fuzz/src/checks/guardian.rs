@@ -9,12 +9,12 @@ mod messages;
 #[path = "../../../src/guardian/protocol/spec.rs"]
 mod spec;
 
-pub(crate) use leasehold::domain;
+pub(crate) use leasehold::internal::domain;
 use messages::{FRAME, Message, MessageBuffer};
 use spec::{Decoder, Encoder};
 
 pub(crate) mod process {
-    pub use leasehold::process::End;
+    pub use leasehold::internal::process::End;
 
     pub mod os {
         use rustix::io::Errno;

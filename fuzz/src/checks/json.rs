@@ -1,6 +1,6 @@
 //! JSON as lionagi reads and writes it.
 
-use leasehold::domain::json::{
+use leasehold::internal::domain::json::{
     MAX_DEPTH, dumps, is_deeper, number_out_of_range, parse, parse_unique,
 };
 

@@ -2,7 +2,7 @@
 
 use leasehold::NewTask;
 use leasehold::client::NewBatch;
-use leasehold::domain::bashism;
+use leasehold::internal::domain::bashism;
 use leasehold::types::Parameters;
 
 const PLAIN: &str = "8675309";

@@ -9,7 +9,7 @@ mod reader;
 #[path = "../../../src/cli/input/rows.rs"]
 mod rows;
 
-use leasehold::domain::decode;
+use leasehold::internal::domain::decode;
 
 /// Each row fits the header, and any text survives being saved as CSV.
 pub fn check(input: &[u8]) {

@@ -1,8 +1,8 @@
 //! Durations, times, sizes and exit codes, and the reset times in messages of providers.
 
 use jiff::Timestamp;
-use leasehold::agents::end_of_limit;
-use leasehold::domain::notation::{bytes, end, length, length_in_words, moment};
+use leasehold::internal::agents::end_of_limit;
+use leasehold::internal::domain::notation::{bytes, end, length, length_in_words, moment};
 
 const DAY: f64 = 86400.0;
 

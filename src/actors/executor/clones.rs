@@ -25,7 +25,9 @@ pub(super) async fn choose(
     settings: &mut TaskSettings,
 ) -> Result<Option<OwnClone>, LaunchFailure> {
     let options = &settings.options;
-    let Some(source) = options.source.as_deref().cloned().filter(|_| !options.merge) else { return Ok(None) };
+    let Some(source) = options.source.as_deref().cloned().filter(|_| !options.merge) else {
+        return Ok(None);
+    };
     let checkout = source.checkout.clone();
     let found = off_thread(move || identity_of(&checkout)).await.ok().flatten();
     if found.as_ref() == Some(&source.identity) {

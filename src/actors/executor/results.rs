@@ -66,12 +66,7 @@ pub(super) async fn collect(
             let stored = services.read(|| find_settings(attempt.task_id.clone())).await;
             let settings = stored?.settings.ok().filter(|it| Sources::of(it) != Sources::None)?;
             Search {
-                metrics: settings
-                    .options
-                    .metric
-                    .iter()
-                    .flat_map(|it| Metric::parse(it))
-                    .collect(),
+                metrics: settings.options.metric.iter().flat_map(|it| Metric::parse(it)).collect(),
                 reads_last_line: settings.has_results(),
                 may_infer: settings.batch.is_some()
                     && settings.contract.as_ref().is_none_or(|contract| contract.json.is_none()),

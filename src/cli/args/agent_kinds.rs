@@ -3,16 +3,17 @@
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use leasehold::agents::{AGENTS, Agent, MAX_PROMPT_ARGUMENT};
-use leasehold::domain::agent_options::Access;
-use leasehold::domain::json::Value;
-use leasehold::domain::kinds::{ACTION_KINDS, COMMAND};
-use leasehold::domain::nearest::hint;
+use leasehold::NewTask;
+use leasehold::internal::agents::{AGENTS, Agent, MAX_PROMPT_ARGUMENT};
+use leasehold::internal::domain::agent_options::Access;
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::kinds::{ACTION_KINDS, COMMAND};
+use leasehold::internal::domain::nearest::hint;
+use leasehold::internal::launch::{AttemptWords, placeholders};
+use leasehold::internal::preview;
+use leasehold::internal::process::check_program;
 use leasehold::internal::{broken_sandbox, isolation_problem};
-use leasehold::launch::{AttemptWords, placeholders};
-use leasehold::process::check_program;
 use leasehold::types::Network;
-use leasehold::{NewTask, preview};
 
 use crate::cli::config::project::{NAME, ProjectFile};
 use crate::cli::config::{self, Kind};

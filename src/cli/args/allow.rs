@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
-use leasehold::domain::allow::AllowList;
-use leasehold::domain::json::{self, Value};
-use leasehold::domain::kinds::name_problem;
-use leasehold::domain::notation::excerpt;
-use leasehold::domain::paths::is_path;
-use leasehold::launch::Adapters;
+use leasehold::internal::domain::allow::AllowList;
+use leasehold::internal::domain::json::{self, Value};
+use leasehold::internal::domain::kinds::name_problem;
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::domain::paths::is_path;
+use leasehold::internal::launch::Adapters;
 
 use super::store::names_in;
 use crate::cli::config::{self, Kind};

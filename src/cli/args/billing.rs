@@ -1,6 +1,6 @@
 //! Warns about billing at the submit, taking the background worker's variables into account.
 
-use leasehold::agents::Agent;
+use leasehold::internal::agents::Agent;
 use leasehold::internal::billing_warning;
 use leasehold::{NewTask, Queue};
 

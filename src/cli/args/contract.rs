@@ -1,9 +1,9 @@
 //! The completion contract of a task.
 
 use leasehold::Spec;
-use leasehold::domain::contract::{Contract, ExpectedFile, ExpectedJson};
-use leasehold::domain::notation::{abridged, seconds};
-use leasehold::domain::spec::{Seconds, Words};
+use leasehold::internal::domain::contract::{Contract, ExpectedFile, ExpectedJson};
+use leasehold::internal::domain::notation::{abridged, seconds};
+use leasehold::internal::domain::spec::{Seconds, Words};
 use serde_json::Value;
 
 use super::isolation::IsolationOptions;

@@ -1,9 +1,9 @@
 //! Warns about a command that chooses its own GPUs although the worker assigns them.
 
 use leasehold::NewTask;
-use leasehold::domain::describe::describe;
-use leasehold::domain::gpus::VISIBLE_DEVICES;
-use leasehold::domain::task::COMMAND;
+use leasehold::internal::domain::describe::describe;
+use leasehold::internal::domain::gpus::VISIBLE_DEVICES;
+use leasehold::internal::domain::task::COMMAND;
 
 use crate::cli::output::failure;
 

@@ -8,7 +8,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use leasehold::client::NewBatch;
-use leasehold::domain::notation;
+use leasehold::internal::NewBatchExt;
+use leasehold::internal::domain::notation;
 use leasehold::internal::{Sort, Unrecorded, unrecorded_code, with_row_files};
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use leasehold::{NewTask, Spec};

@@ -6,11 +6,11 @@ use std::path::PathBuf;
 
 use clap::Arg;
 use clap::builder::Resettable;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::json::Value;
-use leasehold::domain::notation::abridged;
-use leasehold::domain::spec::{Words, prompt_name};
-use leasehold::domain::task::COMMAND;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::notation::abridged;
+use leasehold::internal::domain::spec::{Words, prompt_name};
+use leasehold::internal::domain::task::COMMAND;
 use leasehold::{Draft, NewTask, Patch};
 use toml::{Table, Value as Toml};
 

@@ -1,11 +1,12 @@
 //! Hands the environment of this shell to new tasks.
 
 use leasehold::Queue;
-use leasehold::domain::gpus::VISIBLE_DEVICES;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::environment::{Environment, Snapshot, Variables, is_well_known};
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::gpus::VISIBLE_DEVICES;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::environment::{Environment, Snapshot, Variables, is_well_known};
 use leasehold::internal::lasting;
-use leasehold::store::StoreUrl;
+use leasehold::internal::store::StoreUrl;
 
 use super::store::{StateOption, variable};
 use crate::cli::config;
@@ -37,7 +38,7 @@ pub(crate) fn capture(
     }
     let mut variables = caller();
     if settings.worktree.is_some() {
-        leasehold::environment::undo_redirects(&mut variables);
+        leasehold::internal::environment::undo_redirects(&mut variables);
     }
     if queue.url().check_private().is_err() {
         let environment = Environment::of(variables);

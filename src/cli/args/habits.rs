@@ -2,8 +2,8 @@
 
 use std::os::unix::fs::PermissionsExt;
 
-use leasehold::domain::habits::{pasted_character, pasted_in_word};
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::domain::habits::{pasted_character, pasted_in_word};
+use leasehold::internal::domain::notation::excerpt;
 
 use crate::cli::output::failure;
 use crate::cli::user::user;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use leasehold::domain::notation::{excerpt, seconds};
-use leasehold::domain::settings::KindDefaults;
-use leasehold::domain::task::{ACTION_KINDS, COMMAND};
+use leasehold::internal::domain::notation::{excerpt, seconds};
+use leasehold::internal::domain::settings::KindDefaults;
+use leasehold::internal::domain::task::{ACTION_KINDS, COMMAND};
 
 use crate::cli::output::failure::Failure;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use leasehold::domain::json::Value;
-use leasehold::domain::limit::of_token;
-use leasehold::domain::task::COMMAND;
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::limit::of_token;
+use leasehold::internal::domain::task::COMMAND;
 use leasehold::{NewTask, Queue};
 
 use super::agent_kinds;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use leasehold::process::machine_lock::{LockDir, SHARED};
+use leasehold::internal::process::machine_lock::{LockDir, SHARED};
 
 use super::store::{StateOption, variable};
 use crate::cli::output::failure::Failure;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
 use jiff::tz::TimeZone;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::notation;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::notation;
 
 use crate::cli::output::failure::{self, Failure};
 

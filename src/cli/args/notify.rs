@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use leasehold::domain::notation;
-use leasehold::domain::notation::seconds;
-use leasehold::domain::notification::address::Allowed;
-use leasehold::domain::notification::{Backoff, DefaultReceiver, NotifyOn, SigningKey};
-use leasehold::notify::NotifyConfig;
+use leasehold::internal::domain::notation;
+use leasehold::internal::domain::notation::seconds;
+use leasehold::internal::domain::notification::address::Allowed;
+use leasehold::internal::domain::notification::{Backoff, DefaultReceiver, NotifyOn, SigningKey};
+use leasehold::internal::notify::NotifyConfig;
 use serde::Serialize;
 
 use super::store::variable;

@@ -1,10 +1,11 @@
 //! Who runs this program: the submitter of new tasks, and the actor of changes.
 
-use leasehold::domain::submitter::user_on_host;
-use leasehold::domain::transition::Principal;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::submitter::user_on_host;
+use leasehold::internal::domain::transition::Principal;
 use leasehold::internal::os::user_name;
-use leasehold::process::machine_lock::LockDir;
-use leasehold::store::{Mode, StoreUrl};
+use leasehold::internal::process::machine_lock::LockDir;
+use leasehold::internal::store::{Mode, StoreUrl};
 use leasehold::{Config, Error, Queue, host_name};
 
 use crate::cli::config::variable;

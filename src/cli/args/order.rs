@@ -1,9 +1,10 @@
 //! What a task waits for besides a worker: a resume, other tasks, and limits.
 
 use leasehold::client::{Found, ResultState};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::worktree;
-use leasehold::preview::checkout_of;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::worktree;
+use leasehold::internal::preview::checkout_of;
 use leasehold::types::TaskSettings;
 use leasehold::{NewTask, Queue};
 

@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal};
 use std::path::Path;
 
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::domain::notation::excerpt;
 
 use crate::cli::input;
 use crate::cli::output::failure::Failure;

@@ -5,8 +5,8 @@ use std::process::ExitCode;
 
 use clap::builder::NonEmptyStringValueParser;
 use leasehold::client::{LeftOut, Selection, TaskRef};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::status::Status;
 use leasehold::internal::{Condition, meeting};
 use leasehold::types::{Batch, SubmitterFilter};
 use leasehold::{Error, Queue};

@@ -6,12 +6,14 @@ use std::path::Path;
 
 use jiff::tz::TimeZone;
 use leasehold::Spec;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::agent_options::Access;
-use leasehold::domain::notation::{self, excerpt, seconds};
-use leasehold::domain::settings::{TaskSettings, When};
-use leasehold::domain::spec::{Exit, Input, Time, Words};
-use leasehold::store::StoreUrl;
+use leasehold::internal::SpecExt;
+use leasehold::internal::TaskSettingsExt;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::agent_options::Access;
+use leasehold::internal::domain::notation::{self, excerpt, seconds};
+use leasehold::internal::domain::settings::{TaskSettings, When};
+use leasehold::internal::domain::spec::{Exit, Input, Time, Words};
+use leasehold::internal::store::StoreUrl;
 use leasehold::types::{HostName, Network};
 use serde::Serialize;
 

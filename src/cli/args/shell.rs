@@ -4,8 +4,8 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use leasehold::domain::bashism;
-use leasehold::domain::spec::Words;
+use leasehold::internal::domain::bashism;
+use leasehold::internal::domain::spec::Words;
 
 use super::store::names_in;
 use crate::cli::output::failure::Failure;

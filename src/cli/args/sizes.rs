@@ -2,7 +2,7 @@
 
 use leasehold::NewTask;
 use leasehold::client::NewBatch;
-use leasehold::domain::describe::describe;
+use leasehold::internal::domain::describe::describe;
 use leasehold::internal::{OMP_THREADS, TASK_CPUS, parse_memory};
 use serde::Serialize;
 

@@ -5,10 +5,10 @@ use std::fs::DirBuilder;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use leasehold::process::machine_lock::LockDir;
-use leasehold::relocation::follow_before_change;
-use leasehold::store::{Mode, StoreError, StoreUrl};
-use leasehold::studio::url::{ASYNCPG, for_libpq};
+use leasehold::internal::process::machine_lock::LockDir;
+use leasehold::internal::relocation::follow_before_change;
+use leasehold::internal::store::{Mode, StoreError, StoreUrl};
+use leasehold::internal::studio::url::{ASYNCPG, for_libpq};
 use leasehold::{Config, Error, Queue};
 
 use super::operator::connect;

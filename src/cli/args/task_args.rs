@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use leasehold::domain::decode::{fence_advice, json_advice};
-use leasehold::domain::json::{self, Map, Value};
-use leasehold::domain::notation::{abridged, excerpt};
-use leasehold::domain::task::SubmitRefusal;
+use leasehold::internal::domain::decode::{fence_advice, json_advice};
+use leasehold::internal::domain::json::{self, Map, Value};
+use leasehold::internal::domain::notation::{abridged, excerpt};
+use leasehold::internal::domain::task::SubmitRefusal;
 
 use crate::cli::input;
 use crate::cli::output::failure::{self, Failure};

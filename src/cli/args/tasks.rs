@@ -1,10 +1,11 @@
 //! Finding tasks as people name them.
 
 use leasehold::client::Found;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::nearest::nearest;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::nearest::nearest;
+use leasehold::internal::store::Run;
 use leasehold::internal::{pruned_rows, pruned_task};
-use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 

@@ -2,7 +2,7 @@
 
 use std::net::{SocketAddr, ToSocketAddrs};
 
-use leasehold::domain::agent_options;
+use leasehold::internal::domain::agent_options;
 
 use super::agent_kinds;
 use crate::cli::config;

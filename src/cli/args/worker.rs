@@ -7,13 +7,13 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use clap::{Command, FromArgMatches, ValueEnum};
-use leasehold::domain::gpus::{Gpus, IgnoredProcesses, VISIBLE_DEVICES};
-use leasehold::domain::notation;
-use leasehold::domain::notation::seconds;
-use leasehold::guardian::{DEFAULT_LOG_CAP, Retention};
-use leasehold::launch::LaunchSettings;
-use leasehold::process::Inherit;
-use leasehold::runtime::keeps_leases;
+use leasehold::internal::domain::gpus::{Gpus, IgnoredProcesses, VISIBLE_DEVICES};
+use leasehold::internal::domain::notation;
+use leasehold::internal::domain::notation::seconds;
+use leasehold::internal::guardian::{DEFAULT_LOG_CAP, Retention};
+use leasehold::internal::launch::LaunchSettings;
+use leasehold::internal::process::Inherit;
+use leasehold::internal::runtime::keeps_leases;
 use leasehold::types::Repositories;
 use leasehold::{Config, LeaseLoss, RuntimeConfig, Supervision};
 

@@ -1,7 +1,7 @@
 //! The flags of a task's git worktree.
 
 use leasehold::Spec;
-use leasehold::domain::spec::Words;
+use leasehold::internal::domain::spec::Words;
 
 use super::shell::ShellOption;
 use crate::cli::output::failure::Failure;

@@ -5,12 +5,15 @@ pub(super) mod append;
 use std::process::ExitCode;
 
 use clap::Args as _;
-use leasehold::agents::Agent;
 use leasehold::client::NewBatch;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::describe::describe;
+use leasehold::internal::NewBatchExt;
+use leasehold::internal::NewTaskExt;
+use leasehold::internal::QueueExt;
 use leasehold::internal::abridged;
-use leasehold::store::{Mode, StoreUrl};
+use leasehold::internal::agents::Agent;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::describe::describe;
+use leasehold::internal::store::{Mode, StoreUrl};
 use leasehold::{Config, NewTask, Queue, Spec};
 
 use super::{follow, wait};

@@ -6,17 +6,19 @@ use clap::Arg;
 use clap::builder::Resettable;
 use jiff::tz::TimeZone;
 use leasehold::client::ResultState;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::agent_options::{Access, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::json::Value;
-use leasehold::domain::redrive::NewTry;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::spec::Words;
-use leasehold::domain::status::Status;
-use leasehold::domain::words::short_id;
+use leasehold::internal::QueueExt;
+use leasehold::internal::TaskSettingsExt;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::agent_options::{Access, DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::redrive::NewTry;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::spec::Words;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::short_id;
+use leasehold::internal::store::StoreUrl;
 use leasehold::internal::{set_project_check, set_use_reserve, start_new_session, take_in_base};
-use leasehold::store::StoreUrl;
 use leasehold::{Config, NewTask, Queue, Selection, Spec};
 
 use super::add::QueueOptions;
@@ -407,7 +409,8 @@ fn mistakes(task: &NewTask, change_check: &str, start_over: &str) -> Vec<String>
         })
     });
     let is_home = |cwd: &&String| {
-        leasehold::agents::contains_home(cwd) && !std::path::Path::new(cwd).join(".git").exists()
+        leasehold::internal::agents::contains_home(cwd)
+            && !std::path::Path::new(cwd).join(".git").exists()
     };
     let in_home = settings.cwd.as_ref().filter(|_| settings.access() >= Some(Access::Edit)).filter(is_home).map(|_| {
     format!("warning: the agent may edit your whole home directory; {start_over} in a project or with --access read")

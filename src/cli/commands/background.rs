@@ -4,8 +4,9 @@ use std::process::ExitCode;
 
 use clap::Command;
 use leasehold::Queue;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::status::Status;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::status::Status;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{parallel, service};

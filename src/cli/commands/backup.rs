@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::describe::quoted;
-use leasehold::domain::words::plural;
-use leasehold::store::StoreUrl;
-use leasehold::store::backup::back_up;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::store::StoreUrl;
+use leasehold::internal::store::backup::back_up;
 use serde_json::json;
 
 use crate::cli::args::store::StoreOption;

@@ -4,10 +4,11 @@ use std::process::ExitCode;
 
 use leasehold::Config;
 use leasehold::client::{CancelReport, TaskRef};
-use leasehold::domain::status::Status;
-use leasehold::domain::why::{Finding, OWNER};
-use leasehold::domain::words::plural;
+use leasehold::internal::RunExt;
 use leasehold::internal::abridged;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::{Finding, OWNER};
+use leasehold::internal::domain::words::plural;
 
 use super::list;
 use crate::cli::args::locks::LockOption;

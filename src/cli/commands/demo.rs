@@ -8,10 +8,11 @@ use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-use leasehold::domain::status::Status;
-use leasehold::domain::transition::Principal;
-use leasehold::process::slot::Slot;
-use leasehold::store::{Run, StoreUrl};
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::transition::Principal;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::{Run, StoreUrl};
 use leasehold::{Handle, NewTask, Queue, Runtime, RuntimeConfig};
 use rustix::process::Signal;
 use tokio::process::{Child, Command};

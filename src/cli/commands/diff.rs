@@ -5,9 +5,9 @@ mod merged;
 
 use leasehold::Config;
 use leasehold::client::{Changes, NoDiff};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::{Diff as Changed, FileChange, Worktree};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::domain::worktree::{Diff as Changed, FileChange, Worktree};
 use leasehold::internal::{MERGED_PREFIX, abridged, last_turn, mark_reviewed};
 use unicode_width::UnicodeWidthStr;
 

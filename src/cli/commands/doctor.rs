@@ -10,8 +10,8 @@ mod store;
 use std::process::ExitCode;
 
 use clap::Command;
-use leasehold::agents::AGENTS;
-use leasehold::store::StoreUrl;
+use leasehold::internal::agents::AGENTS;
+use leasehold::internal::store::StoreUrl;
 use rustix::process::Pid;
 
 use crate::cli::args::store::{StateOption, StoreOption};

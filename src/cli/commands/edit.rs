@@ -2,11 +2,13 @@
 
 use std::process::ExitCode;
 
-use leasehold::agents::Agent;
 use leasehold::client::{ChangeReport, Found};
-use leasehold::domain::status::Status;
-use leasehold::domain::words::plural;
-use leasehold::environment::Snapshot;
+use leasehold::internal::QueueExt;
+use leasehold::internal::TaskSettingsExt;
+use leasehold::internal::agents::Agent;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::environment::Snapshot;
 use leasehold::internal::{AccountMove, set_use_reserve};
 use leasehold::types::Batch;
 use leasehold::{Config, Draft, NewTask, Patch, Queue, Selection};

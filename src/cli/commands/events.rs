@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use leasehold::domain::event::EventId;
 use leasehold::internal::Pacer;
-use leasehold::store::Event;
+use leasehold::internal::domain::event::EventId;
+use leasehold::internal::store::Event;
 
 use crate::cli::args::store::StoreOption;
 use crate::cli::output::compat::with_both_names;

@@ -7,11 +7,12 @@ use std::path::{Component, Path, PathBuf};
 
 use leasehold::Queue;
 use leasehold::client::Found;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::notation::size_in_words;
-use leasehold::domain::words::plural;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::notation::size_in_words;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::store::Run;
 use leasehold::internal::{abridged, listed_names};
-use leasehold::store::Run;
 
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;

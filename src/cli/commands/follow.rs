@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use leasehold::Queue;
 use leasehold::client::Found;
-use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::status::Status;
 
 use super::log::Log;
 use super::wait;

@@ -1,8 +1,8 @@
 //! `leasehold history`.
 
-use leasehold::domain::status::Status;
 use leasehold::internal::abridged;
-use leasehold::store::{HistoryEntry, Run};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::{HistoryEntry, Run};
 
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;

@@ -10,7 +10,7 @@ use std::path::Path;
 
 use clap::builder::NonEmptyStringValueParser;
 use leasehold::internal::Exposed;
-use leasehold::preview::checkout_of;
+use leasehold::internal::preview::checkout_of;
 use leasehold::types::Isolation;
 use serde_json::Value;
 

@@ -1,10 +1,11 @@
 //! `leasehold limit`.
 
 use clap::Subcommand;
-use leasehold::agents::AGENTS;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::limit::{Limit as Stored, UNTIL_OPENED};
-use leasehold::domain::words::plural;
+use leasehold::internal::QueueExt;
+use leasehold::internal::agents::AGENTS;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::limit::{Limit as Stored, UNTIL_OPENED};
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::overridden_login;
 use leasehold::types::{Quota, QuotaChange};
 use leasehold::{Config, Error, Queue};

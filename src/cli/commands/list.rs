@@ -9,15 +9,16 @@ use std::collections::{HashMap, HashSet};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leasehold::Queue;
 use leasehold::client::{BatchTask, MOST_COUNTED, TaskFilter, TaskGroup, TaskSummary, WorkSummary};
-use leasehold::domain::json::{Map, Value};
-use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::Worktree;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::json::{Map, Value};
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::domain::worktree::Worktree;
+use leasehold::internal::store::Run;
 use leasehold::internal::{
     Comparison, Sort, abridged, code_spread, is_piece_of_work, one_per_work, pruned_task,
 };
-use leasehold::store::Run;
 use leasehold::types::{Batch, HostName};
 
 use crate::cli::args::locks::LockOption;

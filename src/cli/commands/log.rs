@@ -7,14 +7,14 @@ use leasehold::Queue;
 use leasehold::client::{
     Found, LogChunk, LogEntry, LogGap, LogNote, LogOptions, LogStart, LogStream, Logs, TaskFilter,
 };
-use leasehold::domain::describe::quoted;
-use leasehold::domain::ending::start_failure;
-use leasehold::domain::reason::ReasonCode;
-use leasehold::domain::status::Status;
-use leasehold::domain::task::COMMAND;
-use leasehold::domain::words::{plural, shortened};
 use leasehold::internal::abridged;
-use leasehold::store::Run;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::ending::start_failure;
+use leasehold::internal::domain::reason::ReasonCode;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::task::COMMAND;
+use leasehold::internal::domain::words::{plural, shortened};
+use leasehold::internal::store::Run;
 use leasehold::types::Batch;
 
 use super::list;

@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leasehold::client::{DispatchStatus, Notification, Resent};
-use leasehold::domain::notification::{DEFAULT_RECEIVER, Destination};
-use leasehold::notify::{Tested, send_test};
+use leasehold::internal::domain::notification::{DEFAULT_RECEIVER, Destination};
+use leasehold::internal::notify::{Tested, send_test};
 use leasehold::{Config, Queue};
 
 use crate::cli::args::allow::AllowOption;

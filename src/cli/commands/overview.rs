@@ -7,8 +7,9 @@ mod live;
 mod room;
 mod rows;
 
+use leasehold::internal::QueueExt;
+use leasehold::internal::process::slot::Slot;
 use leasehold::internal::{abridged, board};
-use leasehold::process::slot::Slot;
 use leasehold::{Error, Queue};
 
 use crate::cli::args::locks::LockOption;

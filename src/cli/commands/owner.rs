@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use leasehold::client::NewBatch;
-use leasehold::domain::agent_options::Access;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::spec::Words;
-use leasehold::environment::{Environment, Snapshot, Variables};
-use leasehold::process::machine_lock::LockDir;
-use leasehold::{Config, Draft, NewTask, Patch, Queue, Spec, preview};
+use leasehold::internal::domain::agent_options::Access;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::spec::Words;
+use leasehold::internal::environment::{Environment, Snapshot, Variables};
+use leasehold::internal::preview;
+use leasehold::internal::process::machine_lock::LockDir;
+use leasehold::{Config, Draft, NewTask, Patch, Queue, Spec};
 
 use crate::cli::args::each::plan::{Plan, program_of};
 use crate::cli::args::settings::absolute;

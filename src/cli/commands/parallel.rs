@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use leasehold::domain::why::SeenWorker;
-use leasehold::domain::words::plural;
-use leasehold::store::Mode;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::why::SeenWorker;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::store::Mode;
 use leasehold::{Config, Error, Queue, RuntimeConfig};
 use serde::{Deserialize, Serialize};
 use tracing::{info, warn};

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use leasehold::domain::limit::LONGEST_PAUSE;
-use leasehold::guardian::{TASK_DIR, TaskDir};
+use leasehold::internal::domain::limit::LONGEST_PAUSE;
+use leasehold::internal::guardian::{TASK_DIR, TaskDir};
 
 use crate::cli::args::moment::Moment;
 use crate::cli::output::failure::Failure;

@@ -4,8 +4,8 @@ use std::process::ExitCode;
 
 use futures_util::future::LocalBoxFuture;
 use leasehold::client::{ChangeReport, Paused, Selection};
-use leasehold::domain::pause::{Pause as Stored, Scope, TaskPause};
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::pause::{Pause as Stored, Scope, TaskPause};
+use leasehold::internal::domain::words::plural;
 use leasehold::types::HostName;
 use leasehold::{Config, Error, Queue};
 use serde::Serialize;

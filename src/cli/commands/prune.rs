@@ -7,12 +7,13 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use leasehold::client::{HistoryFate, LeftOutReason, Removable};
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::notation::{seconds, size_in_words};
-use leasehold::domain::pruning::Pruning;
-use leasehold::domain::status::Status;
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::Worktree;
+use leasehold::internal::QueueExt;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::notation::{seconds, size_in_words};
+use leasehold::internal::domain::pruning::Pruning;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::domain::worktree::Worktree;
 use leasehold::internal::{abridged, count_pruned_rows, forgettable, listed_names, losing_results};
 use leasehold::{Config, Queue, Selection};
 
@@ -258,7 +259,8 @@ impl Prune {
         let mut append;
         let history = match (&mut archive, self.history) {
             (Some(archive), _) => {
-                append = |history: &[leasehold::store::HistoryEntry]| archive.append(history);
+                append =
+                    |history: &[leasehold::internal::store::HistoryEntry]| archive.append(history);
                 HistoryFate::Archive(&mut append)
             }
             (None, Fate::Drop) => HistoryFate::Drop,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use clap::Subcommand;
-use leasehold::process::machine_lock::LockDir;
+use leasehold::internal::process::machine_lock::LockDir;
 use serde_json::json;
 
 use crate::cli::args::allow::{AllowOption, KindOption};

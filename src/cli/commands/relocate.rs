@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use leasehold::domain::words::plural;
-use leasehold::relocation::{Relocated, Relocation};
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::relocation::{Relocated, Relocation};
 
 use crate::cli::args::environment::caller;
 use crate::cli::args::store::{StateOption, StoreOption};

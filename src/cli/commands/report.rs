@@ -2,7 +2,7 @@
 
 use jiff::tz::TimeZone;
 use leasehold::client::{Report as Reported, TextStyle, Tone};
-use leasehold::domain::notation;
+use leasehold::internal::domain::notation;
 
 use crate::cli::args::locks::LockOption;
 use crate::cli::args::selection::SubmitterOption;

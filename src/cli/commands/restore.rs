@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::pause::{Pause, Scope};
-use leasehold::domain::words::plural;
-use leasehold::guardian::AttemptDir;
-use leasehold::process::LockTable;
-use leasehold::process::slot::Slot;
-use leasehold::store::{StoreUrl, backup};
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::pause::{Pause, Scope};
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::guardian::AttemptDir;
+use leasehold::internal::process::LockTable;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::{StoreUrl, backup};
 use serde_json::json;
 
 use super::backup::file_in;

@@ -5,9 +5,9 @@ use std::process::ExitCode;
 use leasehold::client::{
     BatchTask, LeftOut, LeftOutReason, RetriedTask, RetryOptions, RetryReport, Selection, TaskRef,
 };
-use leasehold::domain::notation::seconds;
-use leasehold::domain::status::Status;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::notation::seconds;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::{Comparison, Condition, listed_names, parse_memory};
 use leasehold::types::Batch;
 use leasehold::{Config, Queue};

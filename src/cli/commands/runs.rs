@@ -6,11 +6,12 @@ use std::time::UNIX_EPOCH;
 
 use futures_util::stream::{self, StreamExt};
 use leasehold::Queue;
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::guardian::{AttemptDir, ConnectError, Glimpse, Guardian, TreeUse};
+use leasehold::internal::QueueExt;
 use leasehold::internal::Sort;
-use leasehold::process::slot::Slot;
-use leasehold::process::{BootTime, LockTable};
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::guardian::{AttemptDir, ConnectError, Glimpse, Guardian, TreeUse};
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::process::{BootTime, LockTable};
 use serde::Serialize;
 
 use crate::cli::args::store::{StateOption, StoreOption};

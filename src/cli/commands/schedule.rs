@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use clap::{Arg, Command, Subcommand};
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::notation::{self, length_in_words};
-use leasehold::domain::schedule::{Overlap, Times};
-use leasehold::domain::settings::TaskSettings;
-use leasehold::environment::Snapshot;
+use leasehold::internal::QueueExt;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::notation::{self, length_in_words};
+use leasehold::internal::domain::schedule::{Overlap, Times};
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::environment::Snapshot;
+use leasehold::internal::store::{Mode, Schedule as Stored, StoreUrl};
 use leasehold::internal::{Sort, abridged};
-use leasehold::store::{Mode, Schedule as Stored, StoreUrl};
 use leasehold::{Config, Draft, NewSchedule, NewTask, Queue};
 use serde::Serialize;
 

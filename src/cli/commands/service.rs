@@ -13,7 +13,7 @@ use std::process::Output;
 
 use rustix::process::{Pid, Signal, getuid, kill_process, test_kill_process};
 
-use leasehold::process::libpq;
+use leasehold::internal::process::libpq;
 
 use super::parallel;
 use crate::cli::args::store::{StoreOption, home};

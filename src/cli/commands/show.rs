@@ -8,17 +8,17 @@ use leasehold::client::{
     Found, LinkedTask, ReportCost, TaskDetail, TaskResult, TaskUsage, WorkReason, WorkState,
     WorkSummary,
 };
-use leasehold::domain::batch::is_batch_limit;
-use leasehold::domain::capability::OURS;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::ending::Usage;
-use leasehold::domain::json::{Map, Value};
-use leasehold::domain::limit;
-use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
-use leasehold::domain::task::{COMMAND, WORKFLOW};
+use leasehold::internal::domain::batch::is_batch_limit;
+use leasehold::internal::domain::capability::OURS;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::ending::Usage;
+use leasehold::internal::domain::json::{Map, Value};
+use leasehold::internal::domain::limit;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::task::{COMMAND, WORKFLOW};
+use leasehold::internal::store::{EndedAttempt, HistoryEntry, Notification, Run};
 use leasehold::internal::{abridged, advice_for, outdated_check, proves, ran_code};
-use leasehold::store::{EndedAttempt, HistoryEntry, Notification, Run};
 use leasehold::types::AgentOutcome;
 use serde::Serialize;
 

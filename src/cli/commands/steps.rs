@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use leasehold::domain::task::WORKFLOW;
-use leasehold::domain::workflow::{Step, number};
-use leasehold::store::StepRow;
+use leasehold::internal::domain::task::WORKFLOW;
+use leasehold::internal::domain::workflow::{Step, number};
+use leasehold::internal::store::StepRow;
 use serde::Serialize;
 
 use crate::cli::args::store::StoreOption;

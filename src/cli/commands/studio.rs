@@ -4,25 +4,26 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use clap::Subcommand;
-use leasehold::agents::{AGENTS, Agent, Cause, Summary};
 use leasehold::client::HistoryFate;
-use leasehold::domain::agent_options::{DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
-use leasehold::domain::allow::AllowList;
-use leasehold::domain::pruning::Pruning;
-use leasehold::domain::retry::RetryPolicy;
-use leasehold::domain::run::read_args;
-use leasehold::domain::settings::StudioRun;
-use leasehold::domain::task::COMMAND;
-use leasehold::environment::Snapshot;
-use leasehold::ids::{IdSource, RandomIds};
+use leasehold::internal::QueueExt;
+use leasehold::internal::agents::{AGENTS, Agent, Cause, Summary};
+use leasehold::internal::domain::agent_options::{DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
+use leasehold::internal::domain::allow::AllowList;
+use leasehold::internal::domain::pruning::Pruning;
+use leasehold::internal::domain::retry::RetryPolicy;
+use leasehold::internal::domain::run::read_args;
+use leasehold::internal::domain::settings::StudioRun;
+use leasehold::internal::domain::task::COMMAND;
+use leasehold::internal::environment::Snapshot;
+use leasehold::internal::ids::{IdSource, RandomIds};
+use leasehold::internal::process::slot::{Slot, host_id};
+use leasehold::internal::store::{Mode, Store, StoreError};
+use leasehold::internal::studio::{
+    OVERLOADED, PREFIX, RecordedCommand, cause_of_error, journal, stranded_runs, url,
+};
 use leasehold::internal::{
     account_variables, environment_of_run, message_in, overridden_login, probe_accounts_of_runs,
     refresh_keys_of_runs, submit_run,
-};
-use leasehold::process::slot::{Slot, host_id};
-use leasehold::store::{Mode, Store, StoreError};
-use leasehold::studio::{
-    OVERLOADED, PREFIX, RecordedCommand, cause_of_error, journal, stranded_runs, url,
 };
 use leasehold::{Config, Error, NewTask};
 use serde_json::{Value, json};

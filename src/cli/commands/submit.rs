@@ -9,10 +9,12 @@ use std::io::IsTerminal;
 use std::process::ExitCode;
 
 use clap::Arg;
-use leasehold::domain::json::Value;
-use leasehold::domain::nearest::hint;
-use leasehold::domain::task::{COMMAND, SubmitRules, TaskApplication, TaskSpec};
-use leasehold::launch::{AttemptWords, filled, placeholders};
+use leasehold::internal::NewTaskExt;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::nearest::hint;
+use leasehold::internal::domain::task::{COMMAND, SubmitRules, TaskApplication, TaskSpec};
+use leasehold::internal::launch::{AttemptWords, filled, placeholders};
 use leasehold::{Config, NewTask};
 
 use super::wait;

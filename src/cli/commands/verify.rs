@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use leasehold::client::Fault;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::words::plural;
 use serde_json::{Value, json};
 
 use crate::cli::args::store::StoreOption;

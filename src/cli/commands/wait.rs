@@ -10,13 +10,14 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use leasehold::client::{Found, Selection, Stall, StuckTask, WaitEvent, WaitOptions, Waited};
-use leasehold::domain::limit::used;
-use leasehold::domain::notation;
-use leasehold::domain::pause::Scope;
-use leasehold::domain::status::Status;
+use leasehold::internal::QueueExt;
 use leasehold::internal::abridged;
+use leasehold::internal::domain::limit::used;
+use leasehold::internal::domain::notation;
+use leasehold::internal::domain::pause::Scope;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::Run;
 use leasehold::internal::waits::first_failure;
-use leasehold::store::Run;
 use leasehold::{Config, Error, Queue};
 
 use self::branches::{Chosen, import_others, say_branches};
@@ -331,7 +332,7 @@ fn reporter() -> impl FnMut(WaitEvent) {
             Stall::NoWorker => format!("{stall}; start one with `leasehold start`"),
             Stall::TaskPaused(ref pause) => format!(
                 "{stall}; resume it with `leasehold resume {}`",
-                leasehold::domain::describe::quoted(pause.label())
+                leasehold::internal::domain::describe::quoted(pause.label())
             ),
             Stall::Unprepared(_) => format!("{stall}; `leasehold workers` shows what to repair"),
             Stall::Paused(Scope::Host(ref name)) => {

@@ -4,12 +4,14 @@ mod answer;
 
 use clap::Arg;
 use leasehold::client::{Found, WhatIf};
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::status::Status;
-use leasehold::domain::why::{Finding, Short, Surroundings, View, explain, start};
+use leasehold::internal::NewTaskExt;
+use leasehold::internal::QueueExt;
 use leasehold::internal::abridged;
-use leasehold::process::machine_lock::LockState;
-use leasehold::store::Run;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::{Finding, Short, Surroundings, View, explain, start};
+use leasehold::internal::process::machine_lock::LockState;
+use leasehold::internal::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Config, Queue};
 

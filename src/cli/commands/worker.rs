@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use leasehold::domain::pause::Pause;
-use leasehold::runtime::{ExitReason, keeps_leases};
-use leasehold::store::StoreUrl;
+use leasehold::internal::domain::pause::Pause;
+use leasehold::internal::runtime::{ExitReason, keeps_leases};
+use leasehold::internal::store::StoreUrl;
 use leasehold::{Error, Handle, Runtime, RuntimeConfig, RuntimeOptions};
 use tokio::sync::oneshot;
 use tracing::field::display;

@@ -1,9 +1,9 @@
 //! `leasehold workers`.
 
 use leasehold::client::WorkerInfo;
-use leasehold::domain::capability::OURS;
-use leasehold::domain::gpus;
-use leasehold::domain::json::Value;
+use leasehold::internal::domain::capability::OURS;
+use leasehold::internal::domain::gpus;
+use leasehold::internal::domain::json::Value;
 use leasehold::internal::memory_in_words;
 
 use crate::cli::args::locks::LockOption;

@@ -3,6 +3,7 @@
 use std::sync::mpsc;
 use std::time::Duration;
 
+use leasehold::internal::QueueExt;
 use leasehold::internal::os::IS_CLIENT;
 
 use crate::cli::args::store::StoreOption;

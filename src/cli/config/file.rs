@@ -3,8 +3,8 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::decode::{fence_advice, line_at, lookalike};
-use leasehold::domain::notation::{abridged, excerpt};
+use leasehold::internal::domain::decode::{fence_advice, line_at, lookalike};
+use leasehold::internal::domain::notation::{abridged, excerpt};
 use toml::de::DeTable;
 use toml::{Table, Value};
 

@@ -1,10 +1,10 @@
 //! The sections `[kind.NAME]`, and the built-in kinds.
 
-use leasehold::agents::{AGENTS, Agent};
-use leasehold::domain::kinds::name_problem;
-use leasehold::domain::limit;
-use leasehold::domain::nearest::hint;
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::agents::{AGENTS, Agent};
+use leasehold::internal::domain::kinds::name_problem;
+use leasehold::internal::domain::limit;
+use leasehold::internal::domain::nearest::hint;
+use leasehold::internal::domain::notation::excerpt;
 use toml::Value;
 
 use super::file::{File, words_of};

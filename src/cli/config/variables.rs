@@ -4,7 +4,7 @@ use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::domain::notation::excerpt;
 
 use super::file::File;
 use crate::cli::input::paths::{expand, sqlite_file, sqlite_url};

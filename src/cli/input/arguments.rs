@@ -8,8 +8,8 @@ use clap::builder::{
 };
 use clap::error::{ContextKind, ContextValue, Error, ErrorKind};
 use clap::{Arg, ArgMatches, Command};
-use leasehold::domain::nearest::nearest;
-use leasehold::domain::notation::{self, excerpt};
+use leasehold::internal::domain::nearest::nearest;
+use leasehold::internal::domain::notation::{self, excerpt};
 
 use super::paths::{expand, expand_text};
 

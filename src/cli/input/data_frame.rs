@@ -1,6 +1,6 @@
 //! Recognizes a table that pandas' `to_json()` has written as one object. Read as JSON Lines, it would be a single task.
 
-use leasehold::domain::json::{self, Map, Value};
+use leasehold::internal::domain::json::{self, Map, Value};
 
 /// Enough for the largest batch with some dozen columns.
 const MAX_VALUES: usize = 4_000_000;

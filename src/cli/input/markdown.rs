@@ -1,7 +1,7 @@
 //! Reads a Markdown list, such as a `TODO.md`, as one row for each open item.
 
-use leasehold::domain::decode::is_fence;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::decode::is_fence;
+use leasehold::internal::domain::words::plural;
 
 use super::front_matter::front_matter;
 use super::rows::{LINE, Rows, check_count};

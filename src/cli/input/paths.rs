@@ -5,7 +5,7 @@ use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::domain::notation::excerpt;
 
 use crate::cli::output::failure::Failure;
 

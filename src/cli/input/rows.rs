@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
-use leasehold::domain::batch::MAX_ROW_BYTES;
-use leasehold::domain::decode::{is_fence, json_advice, line_at};
-use leasehold::domain::json::{self, Value};
-use leasehold::domain::notation::excerpt;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::batch::MAX_ROW_BYTES;
+use leasehold::internal::domain::decode::{is_fence, json_advice, line_at};
+use leasehold::internal::domain::json::{self, Value};
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::{BODIES, TITLE};
 use leasehold::types::{BatchRefusal, MAX_BATCH_TASKS, Parameters};
 use serde::de::IgnoredAny;

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use leasehold::domain::batch::{parse_values, values_warning};
-use leasehold::domain::decode;
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::domain::batch::{parse_values, values_warning};
+use leasehold::internal::domain::decode;
+use leasehold::internal::domain::notation::excerpt;
 use leasehold::internal::os::STDIN_PATHS;
 use leasehold::types::Parameters;
 

@@ -3,9 +3,9 @@
 use std::collections::HashSet;
 
 use csv::{ReaderBuilder, StringRecord, Terminator};
-use leasehold::domain::batch::MAX_ROW_BYTES;
-use leasehold::domain::notation::excerpt;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::batch::MAX_ROW_BYTES;
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::domain::words::plural;
 use leasehold::types::MAX_BATCH_TASKS;
 
 use super::rows::{MAX_COLUMNS, Rows, TOO_LONG, TOO_WIDE, check_count};

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use leasehold::Queue;
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::Origin;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::domain::worktree::Origin;
 use leasehold::internal::{listed_names, merged_branches};
 
 use super::once::{Fact, Said};

@@ -1,11 +1,11 @@
 //! The first failures of a batch, and the commands to type next.
 
 use leasehold::client::{BatchTask, Found, WorkReason, WorkSummary};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::reason::ReasonCode;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::reason::ReasonCode;
+use leasehold::internal::domain::status::Status;
 use leasehold::internal::open_failures;
-use leasehold::store::Run;
+use leasehold::internal::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 use serde::Serialize;

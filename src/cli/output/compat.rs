@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-use leasehold::domain::json::{self, Value};
-use leasehold::domain::why::Finding;
+use leasehold::internal::domain::json::{self, Value};
+use leasehold::internal::domain::why::Finding;
 use serde::Serialize;
 use tracing_subscriber::filter::LevelFilter;
 

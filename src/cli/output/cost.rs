@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use leasehold::Queue;
 use leasehold::client::AttemptCost;
-use leasehold::domain::ending::rounded_usd;
-use leasehold::domain::task::COMMAND;
+use leasehold::internal::domain::ending::rounded_usd;
+use leasehold::internal::domain::task::COMMAND;
 use serde::Serialize;
 
 use super::failure::Failure;

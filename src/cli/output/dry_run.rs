@@ -2,9 +2,9 @@
 
 use leasehold::NewTask;
 use leasehold::client::NewBatch;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::json::Value;
-use leasehold::domain::secret::{HIDDEN, is_secret};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::secret::{HIDDEN, is_secret};
 
 use super::failure::Failure;
 use super::out;

@@ -6,9 +6,10 @@ use std::io::{self, Write};
 use std::panic::PanicHookInfo;
 use std::process::ExitCode;
 
-use leasehold::domain::notation::abridged;
+use leasehold::internal::RuntimeExt;
+use leasehold::internal::domain::notation::abridged;
 use leasehold::internal::mirror;
-use leasehold::store::StoreError;
+use leasehold::internal::store::StoreError;
 
 use super::{line, systemd};
 use crate::view::harmless::harmless;
@@ -144,16 +145,16 @@ mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
     use std::time::Duration;
 
-    use leasehold::runtime::Outside;
-    use leasehold::store::StoreUrl;
+    use leasehold::internal::runtime::Outside;
+    use leasehold::internal::store::StoreUrl;
     use leasehold::{Runtime, RuntimeConfig};
 
     #[test]
     fn a_lost_answer_to_a_commit_is_no_failure_but_an_unknown_outcome() {
-        let lost = leasehold::store::StoreError::OutcomeUnknown { store: "s".into() };
+        let lost = leasehold::internal::store::StoreError::OutcomeUnknown { store: "s".into() };
         let failure = super::Failure::from(leasehold::Error::from(lost));
         assert!(matches!(failure, super::Failure::Unknown(_)), "{failure:?}");
-        let full = leasehold::store::StoreError::Full { store: "s".into() };
+        let full = leasehold::internal::store::StoreError::Full { store: "s".into() };
         let failure = super::Failure::from(leasehold::Error::from(full));
         assert!(matches!(failure, super::Failure::Refused(_)), "{failure:?}");
     }

@@ -9,7 +9,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use leasehold::preview::checkout_of;
+use leasehold::internal::preview::checkout_of;
 use leasehold::types::TaskSettings;
 use serde::Serialize;
 

@@ -1,8 +1,8 @@
 //! A JSON value as indented lines for people.
 
-use leasehold::domain::describe::{describe, quoted};
-use leasehold::domain::json::{Map, Value};
-use leasehold::domain::task::COMMAND;
+use leasehold::internal::domain::describe::{describe, quoted};
+use leasehold::internal::domain::json::{Map, Value};
+use leasehold::internal::domain::task::COMMAND;
 
 use crate::view::harmless::harmless;
 

@@ -5,9 +5,9 @@ use std::io::{IsTerminal, stderr, stdout};
 use std::sync::LazyLock;
 
 use leasehold::client::Tone;
-use leasehold::domain::json::Value;
-use leasehold::domain::words::shortened;
-use leasehold::store::HistoryEntry;
+use leasehold::internal::domain::json::Value;
+use leasehold::internal::domain::words::shortened;
+use leasehold::internal::store::HistoryEntry;
 use serde::Serialize;
 use unicode_width::UnicodeWidthStr;
 

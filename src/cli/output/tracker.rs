@@ -7,7 +7,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use leasehold::Queue;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::{Deferral, Meter, Reading, Stage, die_of, metered};
 
 use super::failure;

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use leasehold::client::{Found, WorkReason, WorkState, WorkSummary};
-use leasehold::domain::words::short_id;
+use leasehold::internal::domain::words::short_id;
 use leasehold::internal::{Sort, joint_advice};
 use leasehold::{Error, Queue};
 

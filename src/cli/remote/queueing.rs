@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use leasehold::Queue;
 use leasehold::client::{Appended, NewBatch};
-use leasehold::domain::describe::quoted;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::mirror::{self, Counterpart};
 use leasehold::internal::{INSTALLED, batch_directories, lacks_packages};
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::process::{Command, Stdio};
 
-use leasehold::environment::Variables;
+use leasehold::internal::environment::Variables;
 use leasehold::internal::used_directories;
 use leasehold::{Config, Queue};
 use serde::{Deserialize, Serialize};

@@ -8,9 +8,9 @@ use std::os::unix::ffi::OsStringExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use leasehold::domain::secret::masked;
-use leasehold::domain::words::plural;
-use leasehold::environment::Variables;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::environment::Variables;
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
 

@@ -14,7 +14,6 @@ use crate::domain::batch::{
 };
 use crate::domain::checkouts::{Checkouts, Home};
 use crate::domain::notation::excerpt;
-use crate::domain::options::TaskOptions;
 use crate::domain::secret::masked;
 use crate::domain::settings::TaskSettings;
 use crate::domain::status::Status;

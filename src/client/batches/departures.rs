@@ -138,9 +138,7 @@ fn next_code(settings: &TaskSettings, directory: &Path) -> Option<Code> {
     let scan = Scan::of(&root_of(directory).ok()??, filters).ok()??;
     match &settings.worktree {
         None => scan.code().ok(),
-        Some(tree)
-            if tree.base.is_some() || tree.base_task.is_some() || settings.options.stack =>
-        {
+        Some(tree) if tree.base.is_some() || tree.base_task.is_some() || settings.options.stack => {
             None
         }
         Some(_) => scan.without_changes().code().ok(),

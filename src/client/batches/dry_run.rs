@@ -18,8 +18,7 @@ impl NewTask {
     ///
     /// # Errors
     /// As [`Queue::submit`].
-    #[doc(hidden)]
-    pub async fn dry_run(self, config: &Config) -> Result<(), Error> {
+    pub(crate) async fn dry_run(self, config: &Config) -> Result<(), Error> {
         check(self, config, &mut Origins::default()).await.map(drop)
     }
 }
@@ -29,8 +28,7 @@ impl NewBatch {
     ///
     /// # Errors
     /// As [`Queue::submit_batch`].
-    #[doc(hidden)]
-    pub async fn dry_run(mut self, config: &Config) -> Result<(), Error> {
+    pub(crate) async fn dry_run(mut self, config: &Config) -> Result<(), Error> {
         Queue::batch_row(&mut self, config, RandomIds.task_id(), SystemClock.now())?;
         let key = self.template.app.idempotency_key.take();
         key.as_deref().map(IdempotencyKey::check).transpose().map_err(SubmitRefusal::from)?;

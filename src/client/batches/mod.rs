@@ -260,8 +260,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn first_tasks(
+    pub(crate) async fn first_tasks(
         &self,
         batch: &Batch,
         statuses: &[Status],

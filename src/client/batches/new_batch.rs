@@ -15,7 +15,6 @@ use crate::domain::batch::{
 };
 use crate::domain::describe::describe;
 use crate::domain::json::{Map, Value};
-use crate::domain::options::TaskOptions;
 use crate::domain::placeholders::braced_in;
 use crate::domain::secret::{is_secret, masked};
 use crate::domain::settings::TaskSettings;
@@ -45,7 +44,7 @@ pub const MAX_BATCH_BYTES: usize = 256 << 20;
 #[derive(Debug, Clone)]
 #[must_use]
 pub struct NewBatch {
-    #[doc(hidden)]
+    /// The task whose placeholders each row fills.
     pub template: NewTask,
     pub(super) parameters: Parameters,
     /// Whole commands, one for each row. The template's own is not used then.
@@ -152,8 +151,7 @@ impl NewBatch {
     }
 
     /// Changes each task after its placeholders are filled. Limits that `finish` adds must exist.
-    #[doc(hidden)]
-    pub fn finishing(
+    pub(crate) fn finishing(
         self,
         finish: impl Fn(NewTask) -> NewTask + Send + Sync + 'static,
     ) -> NewBatch {
@@ -161,8 +159,7 @@ impl NewBatch {
     }
 
     /// The texts in braces for which a template may expect a column. They help to find the header of a file.
-    #[doc(hidden)]
-    pub fn names_in(template: &NewTask) -> Vec<String> {
+    pub(crate) fn names_in(template: &NewTask) -> Vec<String> {
         let mut names = Vec::new();
         visit(&mut template.clone(), &mut |texts, _| {
             names.extend(texts.iter().flat_map(|text| braced_in(text)).map(str::to_owned))

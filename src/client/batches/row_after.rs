@@ -19,8 +19,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn chain_warning(&self, batch: &Batch) -> Result<Option<String>, Error> {
+    pub(crate) async fn chain_warning(&self, batch: &Batch) -> Result<Option<String>, Error> {
         let mut previous = Vec::new();
         for task in self.batch_tasks(batch, &[Status::WaitingDependency], 0, COMPARED).await? {
             let after = self.read(dependencies_of(task.task_id.clone())).await?;

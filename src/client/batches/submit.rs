@@ -186,8 +186,7 @@ impl Queue {
         let own = TaskSettings { name: Some(name.clone()), notify, ..TaskSettings::default() };
         own.check()?;
         own.permit(&config.allow_commands)?;
-        let has_limit =
-            max_parallel.or(halt_after).is_some() || settings.options.stagger.is_some();
+        let has_limit = max_parallel.or(halt_after).is_some() || settings.options.stagger.is_some();
         let limit_name = has_limit.then(|| limit_name(&name, &id));
         app.required_capabilities.extend(limit_name.as_deref().map(limit::token));
         settings.batch = Some(id.clone());

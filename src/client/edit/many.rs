@@ -78,8 +78,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::update_many`].
-    #[doc(hidden)]
-    pub async fn update_many_with<E: From<Error>>(
+    pub(crate) async fn update_many_with<E: From<Error>>(
         &self,
         selection: &Selection,
         patch: &Patch,

@@ -245,7 +245,6 @@ pub(super) fn transcript_of_tail(mut transcript: Transcript, tail: &[u8], is_cut
 
 /// Returns text that ends with the last line of the task's latest attempt, if that ran in one of these slots. It is cheap enough
 /// for each row of a list.
-#[doc(hidden)]
 pub fn last_output(slots: &[PathBuf], task: &Run) -> Option<String> {
     let dir = AttemptDir::locate(slots, &task.id, task.lease_attempts.into()).ok()??;
     last_output_in(&dir, dir.agent().or_else(|| named_agent(task)))

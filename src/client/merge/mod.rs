@@ -84,7 +84,6 @@ pub struct Discarded {
 }
 
 /// A request that is checked, but not yet carried out.
-#[doc(hidden)]
 #[derive(Default)]
 pub struct MergePlan {
     steps: Vec<(TaskRef, Step)>,
@@ -185,8 +184,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::merge`].
-    #[doc(hidden)]
-    pub async fn plan_merge(
+    pub(crate) async fn plan_merge(
         &self,
         selection: &Selection,
         options: &MergeOptions,
@@ -198,8 +196,7 @@ impl Queue {
     ///
     /// # Errors
     /// As [`Queue::merge`].
-    #[doc(hidden)]
-    pub async fn plan_discard(
+    pub(crate) async fn plan_discard(
         &self,
         selection: &Selection,
         options: &MergeOptions,
@@ -211,8 +208,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] stops half way.
-    #[doc(hidden)]
-    pub async fn apply_plan(&self, plan: MergePlan) -> Result<MergeReport, Error> {
+    pub(crate) async fn apply_plan(&self, plan: MergePlan) -> Result<MergeReport, Error> {
         let MergePlan { steps, caller, mut report } = plan;
         let is_alone = steps.len() == 1;
         self.meter.reach(Stage::Storing, 0, steps.len());

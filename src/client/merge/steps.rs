@@ -87,7 +87,7 @@ impl NewTask {
             cwd: old.cwd,
             env: old.env,
             notes: old.notes,
-options,
+            options,
             shell: old.shell,
             snapshot: old.snapshot,
             permitted: old.permitted,
@@ -123,7 +123,7 @@ options,
         }
         settings.options = TaskOptions { merge: true, repair: Some(Box::new(request)), ..own };
         settings.env = running.env;
-settings.notes = running.notes;
+        settings.notes = running.notes;
         (settings.snapshot, settings.shell) = (running.snapshot, running.shell);
         (settings.notify, settings.when) = Default::default();
         Some(self)

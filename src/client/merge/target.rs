@@ -11,7 +11,8 @@ use crate::store::StoreUrl;
 impl Queue {
     /// Binds a task with the option `merge` to this repository, if other hosts may have clones at its path.
     pub(in crate::client) fn bind_to_repository(&self, task: &mut NewTask, identity: Option<u64>) {
-        task.settings.options.merge_repository = identity.filter(|_| matches!(self.url(), StoreUrl::Postgres(_)));
+        task.settings.options.merge_repository =
+            identity.filter(|_| matches!(self.url(), StoreUrl::Postgres(_)));
     }
 }
 

@@ -91,8 +91,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn spared(&self, pruning: &Pruning) -> Result<BTreeSet<String>, Error> {
+    pub(crate) async fn spared(&self, pruning: &Pruning) -> Result<BTreeSet<String>, Error> {
         Ok(match pruning.statuses.is_empty() {
             true => self.awaiting_reply().await?.into_iter().collect(),
             false => BTreeSet::new(),

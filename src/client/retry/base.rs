@@ -5,7 +5,6 @@ use std::collections::HashSet;
 use crate::client::worktrees::{Origins, with_origin};
 use crate::client::{NewTask, Queue};
 use crate::domain::merge;
-use crate::domain::options::TaskOptions;
 use crate::domain::settings::TaskSettings;
 use crate::domain::worktree::Origin;
 use crate::error::Error;

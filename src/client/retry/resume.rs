@@ -59,7 +59,7 @@ impl Queue {
         let (task, settings) = (&candidate.task, settings_in(candidate));
         let is_agent = settings.is_some_and(|it| it.agent.is_some());
         let has_command = settings.is_some_and(|it| it.retry_command.is_some());
-        let earlier = settings.and_then(|it| it.options.resumes);
+        let earlier = settings.and_then(|it| it.options.resumes.clone());
         if !options.resume {
             let id = earlier.as_ref().map_or(&task.id, |earlier| &earlier.task_id);
             if (task.lease_attempts > 0 || earlier.is_some())

@@ -242,8 +242,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn checkout_warning(&self, task: &Run) -> Result<Option<String>, Error> {
+    pub(crate) async fn checkout_warning(&self, task: &Run) -> Result<Option<String>, Error> {
         if self.url().check_private().is_ok() {
             return Ok(None);
         }
@@ -270,8 +269,7 @@ impl Queue {
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
-    #[doc(hidden)]
-    pub async fn travel_notes(&self, task: &NewTask) -> Result<TravelNotes, Error> {
+    pub(crate) async fn travel_notes(&self, task: &NewTask) -> Result<TravelNotes, Error> {
         let (mut settings, mut notes) = (task.settings.clone(), TravelNotes::default());
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
         let source = settings.options.source.clone();
@@ -328,7 +326,6 @@ impl Queue {
 }
 
 /// What a submitter should know about a task that may run on another host.
-#[doc(hidden)]
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct TravelNotes {
@@ -338,6 +335,7 @@ pub struct TravelNotes {
     pub is_certain: bool,
     /// Whether it would run in a clone without a setup command.
     pub lacks_setup: bool,
+    /// What may keep the task from running on another host.
     pub warnings: Vec<String>,
 }
 

@@ -29,7 +29,6 @@ pub(crate) use warnings::warnings;
 pub const MAX_BATCH_TASKS: usize = 100_000;
 
 /// The maximum size of the values of one row, in bytes. Checking a task copies them several times.
-#[doc(hidden)]
 pub const MAX_ROW_BYTES: usize = 4 << 20;
 
 /// How long after its latest append a batch without tasks remembers its rows, in seconds.

@@ -13,7 +13,6 @@ const AS_TEXT: &str = "to keep it as text, put it in double quotes";
 ///
 /// # Errors
 /// An item is empty or is an invalid range, a quote is not closed, or there are too many values.
-#[doc(hidden)]
 pub fn parse_values(name: &str, text: &str) -> Result<Parameters, BatchRefusal> {
     let items = items(text).map_err(BatchRefusal::Parameters)?;
     let count = items.iter().map(Item::count).sum();

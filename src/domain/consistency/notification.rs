@@ -24,7 +24,7 @@ pub struct NotificationEntry {
 /// Finds all faults of a notification. The messages speak about its task.
 ///
 /// ```
-/// use leasehold::domain::consistency::{NotificationEntry, notification_faults};
+/// use leasehold::internal::domain::consistency::{NotificationEntry, notification_faults};
 /// let mut notification = NotificationEntry { status: "pending".into(), ..NotificationEntry::default() };
 /// assert!(notification_faults(&notification).is_empty());
 /// notification.run_status = Some("running".into());

@@ -24,7 +24,7 @@ pub struct Look {
 /// Here, `before` and `after` are readings of the other clock.
 ///
 /// ```
-/// use leasehold::domain::clocks::{Look, offset};
+/// use leasehold::internal::domain::clocks::{Look, offset};
 /// assert_eq!(offset(Look { wall: 105.0, before: 100.0, after: 102.0 }), 3.0);
 /// assert_eq!(offset(Look { wall: 101.0, before: 100.0, after: 102.0 }), 0.0);
 /// assert_eq!(offset(Look { wall: 99.0, before: 100.0, after: 102.0 }), -1.0);

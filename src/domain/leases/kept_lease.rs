@@ -20,7 +20,7 @@ pub fn evidence(slot: &Path) -> Map {
 ///
 /// ```
 /// use std::path::Path;
-/// use leasehold::domain::{json, kept_lease};
+/// use leasehold::internal::domain::{json, kept_lease};
 /// let stored = json::dumps(&[kept_lease::evidence(Path::new("/state/0"))]);
 /// assert_eq!(kept_lease::slot(&stored).unwrap(), Path::new("/state/0"));
 /// assert_eq!(kept_lease::slot("[]"), None);

@@ -23,7 +23,7 @@ impl LeaseTimes {
     /// Derives the durations for a lease of `ttl` seconds.
     ///
     /// ```
-    /// use leasehold::domain::kill_deadline::LeaseTimes;
+    /// use leasehold::internal::domain::kill_deadline::LeaseTimes;
     /// let times = LeaseTimes::of(300.0);
     /// assert_eq!((times.grace, times.margin), (10.0, 2.0));
     /// ```

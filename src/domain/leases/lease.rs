@@ -22,7 +22,7 @@ pub fn is_stale(last_heartbeat_at: Option<f64>, now: f64, ttl: f64) -> bool {
 /// a new one.
 ///
 /// ```
-/// use leasehold::domain::lease::is_live;
+/// use leasehold::internal::domain::lease::is_live;
 /// assert!(is_live(90.0, None, 100.0, 90.0));
 /// assert!(!is_live(90.0, Some(95.0), 100.0, 90.0), "the worker has stopped");
 /// assert!(!is_live(500.0, None, 100.0, 90.0));

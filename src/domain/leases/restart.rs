@@ -43,7 +43,7 @@ impl RestartBudget {
     ///
     /// ```
     /// use std::time::{Duration, Instant};
-    /// use leasehold::domain::restart::{RestartBudget, RestartLimit};
+    /// use leasehold::internal::domain::restart::{RestartBudget, RestartLimit};
     /// let limit = RestartLimit { deaths: 1, within: Duration::from_secs(60) };
     /// let mut budget = RestartBudget::new(limit);
     /// let now = Instant::now();

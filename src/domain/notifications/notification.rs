@@ -84,7 +84,7 @@ impl Notify {
     /// Notifies this address or command, with the default number of attempts.
     ///
     /// ```
-    /// use leasehold::domain::notification::Notify;
+    /// use leasehold::types::Notify;
     /// assert!(Notify::to("https://example.com/hook").problem().is_none());
     /// assert!(Notify::to("ftp://example.com").problem().is_some());
     /// ```
@@ -146,7 +146,7 @@ pub struct EndedTask<'a> {
 /// recognize duplicates.
 ///
 /// ```
-/// use leasehold::domain::notification::{EndedTask, payload};
+/// use leasehold::internal::domain::notification::{EndedTask, payload};
 /// let task = EndedTask {
 ///     task_id: "r1", kind: "command", status: "failed", reason_code: "run.failed.exit_nonzero",
 ///     exit_code: Some(7), attempts: 1, created_at: 1700000000.25, ended_at: 1700000001.5,
@@ -228,7 +228,7 @@ impl Backoff {
     /// are not sent again together.
     ///
     /// ```
-    /// use leasehold::domain::notification::{AfterFailure, Backoff, Failed};
+    /// use leasehold::types::{AfterFailure, Backoff, Failed};
     /// let backoff = Backoff { base: 2.0, cap: 100.0 };
     /// let failed = Failed::again("connection refused");
     /// assert_eq!(backoff.after(1, 3, &failed, 1.0), AfterFailure::Again(2.0));

@@ -34,7 +34,7 @@ const ALL_HOURS: u64 = (1 << 24) - 1;
 ///
 /// ```
 /// use jiff::{Timestamp, tz::TimeZone};
-/// use leasehold::domain::cron::Cron;
+/// use leasehold::internal::domain::cron::Cron;
 ///
 /// let cron = Cron::parse("30 2 * * mon-fri")?;
 /// let friday: Timestamp = "2026-12-04T12:00:00Z".parse().unwrap();

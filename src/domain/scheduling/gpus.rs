@@ -38,7 +38,7 @@ pub(crate) fn tokens_up_to(devices: usize) -> impl Iterator<Item = String> {
 /// The number of GPUs that a token stands for.
 ///
 /// ```
-/// use leasehold::domain::gpus::{of_token, token};
+/// use leasehold::internal::domain::gpus::{of_token, token};
 /// assert_eq!((of_token(&token(4)), of_token("gpu")), (Some(4), None));
 /// ```
 pub fn of_token(token: &str) -> Option<usize> {

@@ -43,7 +43,7 @@ impl Limit {
     /// How many more tasks may start while this many use it.
     ///
     /// ```
-    /// use leasehold::domain::limit::Limit;
+    /// use leasehold::types::Limit;
     /// let mut limit = Limit { name: "claude".into(), slots: Some(3), closed_until: None, reason: None };
     /// assert_eq!((limit.room(1, 100.0), limit.room(4, 100.0)), (2, 0));
     /// limit.closed_until = Some(100.0);
@@ -82,7 +82,7 @@ pub fn of_token(token: &str) -> Option<&str> {
 /// The limits in the stored capabilities of a task. The text may be cut.
 ///
 /// ```
-/// use leasehold::domain::limit::used;
+/// use leasehold::internal::domain::limit::used;
 /// let needs = r#"["leasehold", "limit:claude", "limit:repo:shop", "gpu", "limit:cu"#;
 /// assert_eq!(used(needs).collect::<Vec<_>>(), ["claude", "repo:shop"]);
 /// ```

@@ -57,7 +57,7 @@ impl Traits {
         let line = if kind == COMMAND { describe(kind, args) } else { String::new() };
         let programs = (kind, first_program(&line), env.get("PATH").or(shell.get("PATH")));
         let options = &settings.options;
-        let remote = options.source.map(|source| source.url);
+        let remote = settings.remote();
         let tree = (worktree, remote, settings.check_line(), settings.reply_to(), options.merge);
         // The prompts of an agent have nothing in common.
         let family = match batch {

@@ -15,7 +15,7 @@ use crate::domain::tasks::transition::Principal;
 /// What can be paused.
 ///
 /// ```
-/// use leasehold::domain::pause::Scope;
+/// use leasehold::types::Scope;
 /// assert_eq!(Scope::kind("playbook").unwrap(), Scope::Kind("play".into()));
 /// assert!(Scope::target("moon").is_err());
 /// assert_eq!(Scope::Queue.to_string(), "the whole queue");
@@ -231,7 +231,7 @@ impl fmt::Display for TaskPause {
 /// All scopes that are paused.
 ///
 /// ```
-/// use leasehold::domain::pause::{Pauses, Scope};
+/// use leasehold::internal::domain::pause::{Pauses, Scope};
 /// let pauses: Pauses = [Scope::Kind("flow".into())].into_iter().collect();
 /// assert!(pauses.hold("flow", "host") && !pauses.hold("agent", "host"));
 /// ```

@@ -88,10 +88,10 @@ impl ReadyClass {
     /// Whether a worker with this offer may claim tasks of this class now.
     ///
     /// ```
-    /// use leasehold::domain::capability::CapabilityClasses;
-    /// use leasehold::domain::claim_plan::Offer;
-    /// use leasehold::domain::pause::Pauses;
-    /// use leasehold::domain::ready::ReadyClass;
+    /// use leasehold::types::CapabilityClasses;
+    /// use leasehold::internal::domain::claim_plan::Offer;
+    /// use leasehold::internal::domain::pause::Pauses;
+    /// use leasehold::internal::domain::ready::ReadyClass;
     ///
     /// let offer = Offer::new(&["gpu-exclusive".into()], &[], CapabilityClasses::default());
     /// let class = ReadyClass::new("agent\u{1f}host\u{1f}[\"gpu-exclusive\"]\u{1f}gpu-exclusive:here".into());

@@ -8,7 +8,7 @@ use crate::domain::text::json::{Map, Value};
 /// When a failed task is retried. Lost leases and shutdowns of the worker do not count as failures.
 ///
 /// ```
-/// use leasehold::domain::retry::RetryPolicy;
+/// use leasehold::RetryPolicy;
 /// let policy = RetryPolicy { max_failures: 3, base: 2.0, ..RetryPolicy::default() };
 /// assert_eq!(policy.retry_pause(1, 75, 0.5), Some(1.0), "half of two seconds");
 /// assert_eq!(policy.retry_pause(2, 75, 0.5), Some(2.0));

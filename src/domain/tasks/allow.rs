@@ -13,7 +13,7 @@ const REFUSED: char = '!';
 /// A name allows the program of that name on `PATH`. A path allows programs that tasks name by path, after resolving links.
 ///
 /// ```
-/// use leasehold::domain::allow::AllowList;
+/// use leasehold::types::AllowList;
 ///
 /// let allowed = AllowList::parse("echo, git ,,").union(&AllowList::parse("ls"));
 /// assert!(allowed.allows("git"));

@@ -16,7 +16,7 @@ pub(crate) const OPTION_PREFIX: &str = "leasehold:option:";
 /// Workers report `<machine>:<lock file>`. Serialization tokens exclude each other only on one machine.
 ///
 /// ```
-/// use leasehold::domain::capability::is_elsewhere;
+/// use leasehold::internal::domain::capability::is_elsewhere;
 /// assert!(is_elsewhere(Some("one:locks"), Some("two:locks")));
 /// assert!(!is_elsewhere(Some("one:locks"), Some("one:others")));
 /// assert!(!is_elsewhere(Some("one:locks"), None), "lionagi workers do not report a machine");
@@ -182,7 +182,7 @@ pub enum CapabilityClass {
 /// The class of each token.
 ///
 /// ```
-/// use leasehold::domain::capability::{CapabilityClass, CapabilityClasses};
+/// use leasehold::types::{CapabilityClass, CapabilityClasses};
 /// let classes = CapabilityClasses::default();
 /// assert_eq!(classes.class_of("gpu-exclusive"), CapabilityClass::Serialization);
 /// assert_eq!(classes.class_of("anything-else"), CapabilityClass::Eligibility);

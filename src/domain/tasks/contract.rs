@@ -45,7 +45,7 @@ const FILE_TIME_LAG: f64 = 0.02;
 /// The completion contract of a task. The default requires nothing.
 ///
 /// ```
-/// use leasehold::domain::contract::{Contract, ExpectedFile};
+/// use leasehold::internal::domain::contract::{Contract, ExpectedFile};
 /// let file = ExpectedFile { path: "out.json".into(), not_empty: true };
 /// let contract = Contract { files: vec![file], ..Contract::default() };
 /// assert!(contract.problem(true).is_none());

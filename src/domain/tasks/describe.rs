@@ -9,7 +9,7 @@ use crate::domain::text::words::plural;
 /// Describes a task by its kind and its arguments.
 ///
 /// ```
-/// use leasehold::domain::{describe::describe, json};
+/// use leasehold::internal::domain::{describe::describe, json};
 /// let args = json::parse(r#"{"action_command": "make", "action_command_args": ["all", "A=b c"]}"#).unwrap();
 /// assert_eq!(describe("command", args.as_object().unwrap()), "make all 'A=b c'");
 /// ```

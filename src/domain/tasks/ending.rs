@@ -155,7 +155,7 @@ impl From<Execution> for Ending {
 /// Says why a task could not be started, if these are the details of such a failure.
 ///
 /// ```
-/// use leasehold::domain::ending::start_failure;
+/// use leasehold::internal::domain::ending::start_failure;
 /// let why = start_failure("SpawnError: there is no program \"x\"");
 /// assert_eq!(why.as_deref(), Some("cannot start: there is no program \"x\""));
 /// assert_eq!(start_failure("exit code 7"), None);
@@ -174,8 +174,8 @@ impl Ending {
     /// Names the failed step of a workflow in the failure.
     ///
     /// ```
-    /// use leasehold::domain::ending::{Ending, Execution};
-    /// use leasehold::domain::workflow::Place;
+    /// use leasehold::internal::domain::ending::{Ending, Execution};
+    /// use leasehold::internal::domain::workflow::Place;
     /// let ending = Ending::from(Execution { exit_code: 7, detail: String::new() });
     /// let ending = ending.at(&Place { step: 2, of: None, name: Some("build") });
     /// assert_eq!(ending.reason.summary, "step 2 \"build\": exit code 7");

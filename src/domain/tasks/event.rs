@@ -13,7 +13,7 @@ use thiserror::Error;
 /// Programs see an id as opaque text of 5 to 35 characters. Sorting these texts sorts the ids.
 ///
 /// ```
-/// use leasehold::domain::event::EventId;
+/// use leasehold::types::EventId;
 /// let id: EventId = "a0-b1f".parse().unwrap();
 /// assert_eq!((id, id.to_string()), (EventId { stamp: 0, number: 31 }, "a0-b1f".to_owned()));
 /// assert!(id < "a0-c100".parse().unwrap());

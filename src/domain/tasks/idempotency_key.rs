@@ -21,7 +21,7 @@ impl IdempotencyKey {
     /// The key is not valid.
     ///
     /// ```
-    /// use leasehold::domain::idempotency_key::IdempotencyKey;
+    /// use leasehold::types::IdempotencyKey;
     /// assert!(IdempotencyKey::check("schedule:7:1700000000").is_ok());
     /// assert!(IdempotencyKey::check("").is_err());
     /// assert!(IdempotencyKey::check("two words").is_err());

@@ -27,7 +27,7 @@ const PLAIN: &str = " $anchor $comment $dynamicAnchor $dynamicRef $id $ref $sche
 /// The standard ignores unknown keywords. Here they are refused: a misspelt `required` would check nothing.
 ///
 /// ```
-/// use leasehold::domain::json_schema::problem;
+/// use leasehold::internal::domain::json_schema::problem;
 /// use serde_json::json;
 /// assert_eq!(problem(&json!({ "type": "object", "required": ["n"] })), None);
 /// assert!(problem(&json!({ "requires": ["n"] })).unwrap().contains("#/requires"));

@@ -49,7 +49,7 @@ pub fn need_li(kind: &str) -> bool {
 /// A set of kinds.
 ///
 /// ```
-/// use leasehold::domain::kinds::Kinds;
+/// use leasehold::internal::domain::kinds::Kinds;
 /// let kinds = Kinds::of(["agent", "thumbnail"]);
 /// assert!(kinds.have("agent") && !kinds.have("workflow"));
 /// assert!(Kinds::Any.have("workflow"));
@@ -89,7 +89,7 @@ impl Kinds {
 /// Returns why `name` cannot name a custom kind, or `None` if it can.
 ///
 /// ```
-/// use leasehold::domain::kinds::name_problem;
+/// use leasehold::internal::domain::kinds::name_problem;
 /// assert_eq!(name_problem("thumbnail"), None);
 /// assert!(name_problem("agent").is_some() && name_problem("Thumb nail").is_some());
 /// ```

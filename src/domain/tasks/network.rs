@@ -53,7 +53,9 @@ impl Network {
     /// As it reads back from the store, so that the hash of a task does not depend on how its hosts are spelled.
     pub(super) fn normalized(&self) -> Network {
         match self {
-            Network::Hosts(hosts) if let Ok(read @ Network::Hosts(_)) = hosts.join(",").parse() => read,
+            Network::Hosts(hosts) if let Ok(read @ Network::Hosts(_)) = hosts.join(",").parse() => {
+                read
+            }
             other => other.clone(),
         }
     }

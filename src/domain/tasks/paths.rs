@@ -18,7 +18,7 @@ pub fn is_path(program: &str) -> bool {
 /// `..` stays, since its meaning depends on links.
 ///
 /// ```
-/// use leasehold::domain::paths::absolute;
+/// use leasehold::internal::domain::paths::absolute;
 /// assert_eq!(absolute("./train.sh", Some("/srv/jobs")).unwrap(), "/srv/jobs/train.sh");
 /// assert_eq!(absolute("/opt//x", Some("/srv/jobs")).unwrap(), "/opt/x");
 /// assert_eq!(absolute("./train.sh", None), None);

@@ -76,7 +76,7 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
     }
     if settings.worktree.is_some() {
         settings.options.source = None;
-settings.options.base_tip = None;
+        settings.options.base_tip = None;
     }
     let settings = &TaskSettings {
         worktree: settings.worktree.as_ref().and_then(WorktreeOptions::as_requested),

@@ -11,7 +11,7 @@ use super::workflow;
 /// The kinds and commands of a task and of its steps.
 ///
 /// ```
-/// use leasehold::domain::{json, programs::Programs};
+/// use leasehold::internal::domain::{json, programs::Programs};
 /// let args = r#"{"steps": [{"kind": "command", "args": {"action_command": "make"}}]}"#;
 /// let args = json::parse(args).unwrap();
 /// let programs = Programs::of("workflow", args.as_object().unwrap());

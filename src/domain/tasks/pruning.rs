@@ -7,8 +7,8 @@ use super::status::Status;
 /// Selects ended tasks for removal.
 ///
 /// ```
-/// use leasehold::domain::pruning::Pruning;
-/// use leasehold::domain::status::Status;
+/// use leasehold::types::Pruning;
+/// use leasehold::Status;
 /// let month = Pruning { older_than: 30.0 * 86_400.0, statuses: vec![], keep_failed: true };
 /// assert_eq!(month.chosen().unwrap(), [Status::Completed, Status::Skipped, Status::Cancelled]);
 /// ```

@@ -15,7 +15,7 @@ impl ReasonCode {
     /// Looks up a registered code.
     ///
     /// ```
-    /// use leasehold::domain::reason::ReasonCode;
+    /// use leasehold::types::ReasonCode;
     /// assert!(ReasonCode::parse("run.completed.ok").is_some());
     /// assert!(ReasonCode::parse("run.completed.maybe").is_none());
     /// ```
@@ -43,7 +43,7 @@ impl fmt::Display for ReasonCode {
 /// Why a status changes.
 ///
 /// ```
-/// use leasehold::domain::reason::{Reason, ReasonCode};
+/// use leasehold::types::{Reason, ReasonCode};
 /// let reason = Reason::new(ReasonCode::STARTED, "claimed by host worker host:0badf00d");
 /// assert!(reason.evidence_refs.is_empty());
 /// ```

@@ -121,4 +121,3 @@ impl ClaimedTask {
         fnv(format!("{}{}", self.id, json::dumps(&self.action_args)).as_bytes()) as u64
     }
 }
-

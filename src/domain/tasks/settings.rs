@@ -10,8 +10,8 @@ use super::allow::AllowList;
 use super::contract::{Check, Contract};
 use super::isolation::Isolation;
 use super::network::Network;
-pub use super::options::SettingsRefusal;
 use super::notes::TaskNotes;
+pub use super::options::SettingsRefusal;
 use super::options::TaskOptions;
 use super::remote::Source;
 use super::task::SubmitRefusal;
@@ -32,7 +32,7 @@ const MOST: u64 = i64::MAX.unsigned_abs();
 /// The settings of one task. Later versions add fields, so end a literal with `..TaskSettings::default()`.
 ///
 /// ```
-/// use leasehold::domain::settings::TaskSettings;
+/// use leasehold::types::TaskSettings;
 /// let settings = TaskSettings { timeout: Some(60.0), ..TaskSettings::default() };
 /// assert!(settings.check().is_ok());
 /// ```
@@ -95,7 +95,6 @@ pub struct TaskSettings {
     #[serde(skip)]
     pub name: Option<String>,
     /// The submitter of a new task. [`Queue::acting_as`](crate::Queue::acting_as) sets it, and it has its own column.
-    #[doc(hidden)]
     #[serde(skip)]
     pub submitter: Option<String>,
     /// The options of a coding agent.
@@ -111,7 +110,6 @@ pub struct TaskSettings {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,
     /// The id of the batch that the task belongs to.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub batch: Option<String>,
     /// Where the settings have come from.
@@ -119,14 +117,15 @@ pub struct TaskSettings {
     pub notes: TaskNotes,
     /// The options, such as `merge` and `cpus`. They are stored beside the other fields.
     #[serde(flatten)]
-    #[serde(serialize_with = "TaskOptions::write_given", deserialize_with = "TaskOptions::read_rest")]
+    #[serde(
+        serialize_with = "TaskOptions::write_given",
+        deserialize_with = "TaskOptions::read_rest"
+    )]
     pub options: TaskOptions,
     /// The run of lionagi Studio that this task executes.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub studio: Option<StudioRun>,
     /// Whether `cwd` is left out when an idempotency key is compared, since the submitter has not asked for it.
-    #[doc(hidden)]
     #[serde(skip)]
     pub is_cwd_implied: bool,
 }
@@ -249,14 +248,12 @@ impl TaskSettings {
     }
 
     /// The URL of the remote that a worker may clone for the task.
-    #[doc(hidden)]
-    pub fn remote(&self) -> Option<String> {
+    pub(crate) fn remote(&self) -> Option<String> {
         Some(self.options.source.as_ref()?.url.clone())
     }
 
     /// Gives a new task a setup command that runs only in a worker's own clone.
-    #[doc(hidden)]
-    pub fn set_up_clones_with(&mut self, argv: Vec<String>) {
+    pub(crate) fn set_up_clones_with(&mut self, argv: Vec<String>) {
         self.options.source = Some(Box::new(Source { setup: Some(argv), ..Source::default() }));
     }
 

@@ -302,8 +302,7 @@ impl Spec {
     }
 
     /// Whether [`apply`](Self::apply) uses its time zone. Looking up the system's zone takes a millisecond.
-    #[doc(hidden)]
-    pub fn needs_zone(&self) -> bool {
+    pub(crate) fn needs_zone(&self) -> bool {
         self.after.is_some() || self.expires.is_some()
     }
 

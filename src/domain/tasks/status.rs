@@ -6,7 +6,7 @@ stored_names! {
     /// The status of a task. A status is *terminal* if no edge leaves it.
     ///
     /// ```
-    /// use leasehold::domain::status::Status;
+    /// use leasehold::Status;
     /// assert_eq!(Status::parse("running"), Some(Status::Running));
     /// assert_eq!(Status::parse("RUNNING"), None);
     /// ```
@@ -66,7 +66,7 @@ stored_names! {
     /// The status of a notification.
     ///
     /// ```
-    /// use leasehold::domain::status::DispatchStatus;
+    /// use leasehold::client::DispatchStatus;
     /// assert_eq!(DispatchStatus::parse("dead_letter"), Some(DispatchStatus::DeadLetter));
     /// assert_eq!(DispatchStatus::parse("running"), None);
     /// ```

@@ -276,4 +276,3 @@ impl<S> TransitionResult<S> {
         matches!(self, TransitionResult::Applied { .. })
     }
 }
-

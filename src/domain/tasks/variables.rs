@@ -40,8 +40,7 @@ fn is_harmless(name: &str, value: &str) -> bool {
 
 impl TaskSettings {
     /// Notes that these variables have the values of the submitter's shell, so a retry may take newer ones from its own.
-    #[doc(hidden)]
-    pub fn mark_copied(&mut self, names: impl IntoIterator<Item: AsRef<str>>) {
+    pub(crate) fn mark_copied(&mut self, names: impl IntoIterator<Item: AsRef<str>>) {
         let marks = names.into_iter().map(|name| (name.as_ref().to_owned(), Copied::Hidden));
         self.notes.copied.extend(marks);
     }

@@ -37,7 +37,7 @@ pub struct PlanRefusal(String);
 /// Reads a plan.
 ///
 /// ```
-/// use leasehold::domain::{json, workflow};
+/// use leasehold::internal::domain::{json, workflow};
 /// let args = r#"{"steps": [{"name": "ask", "kind": "agent", "args": {"action_prompt": "hi"}}]}"#;
 /// let args = json::parse(args).unwrap();
 /// let steps = workflow::plan(args.as_object().unwrap()).unwrap();
@@ -148,7 +148,7 @@ pub struct BegunStep {
 /// The index of the first step that is not done. If all are done, this is the number of steps.
 ///
 /// ```
-/// use leasehold::domain::workflow::{BegunStep, next_step};
+/// use leasehold::internal::domain::workflow::{BegunStep, next_step};
 /// let begun = |step, exit_code| BegunStep { step, attempt: 1, begun_at: 0.0, exit_code };
 /// assert_eq!(next_step(&[]), 0);
 /// assert_eq!(next_step(&[begun(1, Some(0)), begun(2, None)]), 1);
@@ -172,7 +172,7 @@ impl Progress {
     /// The progress in words.
     ///
     /// ```
-    /// use leasehold::domain::workflow::{BegunStep, Progress, Step};
+    /// use leasehold::types::{BegunStep, Progress, Step};
     /// let step = Step { name: None, kind: "agent".into(), args: Default::default() };
     /// let begun = |step, exit_code| BegunStep { step, attempt: 2, begun_at: 90.0, exit_code };
     /// let mut progress = Progress { plan: vec![step.clone(), step], begun: vec![] };

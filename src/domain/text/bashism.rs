@@ -71,7 +71,7 @@ static THOUSANDS: LazyLock<Option<Regex>> =
 /// Lists the bash syntax outside of quotes, comments and here-documents.
 ///
 /// ```
-/// use leasehold::domain::bashism::find;
+/// use leasehold::internal::domain::bashism::find;
 /// assert_eq!(find("./train &> log")[0].syntax, "&>");
 /// assert!(find("echo '&>' >log 2>&1").is_empty());
 /// ```

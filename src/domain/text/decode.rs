@@ -21,7 +21,7 @@ pub struct DecodeError {
 /// The bytes are not UTF-8, UTF-16 or UTF-32, or contain NUL.
 ///
 /// ```
-/// use leasehold::domain::decode;
+/// use leasehold::internal::domain::decode;
 /// assert_eq!(decode::text(b"\xff\xfea\0\r\0\n\0").unwrap(), "a\n");
 /// assert_eq!(decode::text(b"a\ncaf\xe9").unwrap_err().line, 2);
 /// ```

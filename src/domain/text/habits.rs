@@ -5,7 +5,6 @@ use super::shell::code_of;
 
 /// Why a line of a script does not work as a task of its own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub enum ScriptLine {
     /// It only changes the directory.

@@ -158,7 +158,7 @@ pub fn parse(text: &str) -> Result<Value, Error> {
 /// The text has such an object or too many values, or is not valid JSON.
 ///
 /// ```
-/// use leasehold::domain::json::parse_unique;
+/// use leasehold::internal::domain::json::parse_unique;
 /// assert!(parse_unique(r#"{"a": {"b": 1}, "b": 1}"#).is_ok());
 /// assert!(parse_unique(r#"{"a": {"b": 1, "\u0062": 1}}"#).is_err());
 /// ```
@@ -168,14 +168,12 @@ pub fn parse_unique(text: &str) -> Result<Value, Error> {
 }
 
 /// The most values in one input. Each takes about 100 bytes once it is parsed, but only two as text.
-#[doc(hidden)]
 pub const MAX_VALUES: usize = 1_000_000;
 
 /// Counts the values in a text without parsing it. An array or an object costs as much as three values.
 ///
 /// # Errors
 /// There are more than `max`.
-#[doc(hidden)]
 pub fn check_values(text: &str, max: usize) -> Result<(), Error> {
     let (mut bytes, mut is_in_string, mut count) = (text.bytes(), false, 0);
     while text.len() > max / 3
@@ -282,7 +280,7 @@ pub fn is_deeper(value: &Value, depth: usize) -> bool {
 /// characters outside ASCII escaped.
 ///
 /// ```
-/// use leasehold::domain::json::{dumps, parse};
+/// use leasehold::internal::domain::json::{dumps, parse};
 /// let value = parse(r#"{"b":[1.50,"é"],"a":null}"#).unwrap();
 /// assert_eq!(dumps(&value), r#"{"b": [1.50, "\u00e9"], "a": null}"#);
 /// ```

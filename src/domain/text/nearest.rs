@@ -3,7 +3,7 @@
 /// Returns the candidate that is most like `word`, if one is.
 ///
 /// ```
-/// use leasehold::domain::nearest::nearest;
+/// use leasehold::internal::domain::nearest::nearest;
 /// assert_eq!(nearest("concurency", ["grace", "concurrency"]), Some("concurrency"));
 /// assert_eq!(nearest("gpu", ["cpu", "GPU"]), Some("GPU"));
 /// assert_eq!(nearest("x", ["grace", "concurrency"]), None);

@@ -27,7 +27,7 @@ pub fn whole_seconds(text: &str) -> Result<u64, String> {
 /// The text is not valid.
 ///
 /// ```
-/// use leasehold::domain::notation;
+/// use leasehold::internal::domain::notation;
 /// assert_eq!(notation::bytes("4G"), Ok(4 << 30));
 /// assert_eq!(notation::bytes("1.5 kB"), Ok(1536));
 /// ```
@@ -91,7 +91,7 @@ fn signal(name: &str) -> Option<i32> {
 /// The text is not valid.
 ///
 /// ```
-/// use leasehold::domain::notation;
+/// use leasehold::internal::domain::notation;
 /// assert_eq!((notation::end("75"), notation::end("SIGKILL")), (Ok(75), Ok(-9)));
 /// ```
 pub fn end(text: &str) -> Result<i32, String> {
@@ -109,7 +109,7 @@ pub fn end(text: &str) -> Result<i32, String> {
 /// A number of bytes for people.
 ///
 /// ```
-/// use leasehold::domain::notation::size_in_words;
+/// use leasehold::internal::domain::notation::size_in_words;
 /// assert_eq!([512, 20_480, 3 << 29].map(size_in_words), ["512 B", "20 KiB", "1.5 GiB"]);
 /// ```
 pub fn size_in_words(bytes: u64) -> String {

@@ -20,7 +20,7 @@ pub fn shell_word(word: &str) -> String {
 /// Returns the first line of `text`, cut to 100 characters. `…` marks a cut.
 ///
 /// ```
-/// use leasehold::domain::notation::excerpt;
+/// use leasehold::internal::domain::notation::excerpt;
 /// assert_eq!(excerpt("one\ntwo"), "one…");
 /// assert_eq!(excerpt(&"x".repeat(5000)).chars().count(), 101);
 /// ```

@@ -55,7 +55,7 @@ pub(crate) fn may_have_secret(text: &str) -> bool {
 /// Whether a variable, an option or an argument with this name holds a secret.
 ///
 /// ```
-/// use leasehold::domain::secret::is_secret;
+/// use leasehold::internal::domain::secret::is_secret;
 /// assert!(["API_KEY", "githubToken", "--db-password", "AWS_SECRET_ACCESS_KEY"].into_iter().all(is_secret));
 /// assert!(!["PATH", "max_tokens", "idempotency_key", "monkey"].into_iter().any(is_secret));
 /// ```
@@ -66,7 +66,7 @@ pub fn is_secret(name: &str) -> bool {
 /// Hides the secrets in a text such as a command line.
 ///
 /// ```
-/// use leasehold::domain::secret::masked;
+/// use leasehold::internal::domain::secret::masked;
 /// assert_eq!(masked("API_KEY=abc make --token 'x y' all"), "API_KEY=*** make --token *** all");
 /// assert_eq!(masked("psql postgres://me:pw@db/x"), "psql postgres://me:***@db/x");
 /// assert_eq!(masked("give `--env API_KEY=`"), "give `--env API_KEY=`");

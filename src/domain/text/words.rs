@@ -14,7 +14,7 @@ pub(crate) fn prefix(text: &str, max: usize) -> &str {
 /// The first `max` characters, and `…` if there are more.
 ///
 /// ```
-/// use leasehold::domain::words::shortened;
+/// use leasehold::internal::domain::words::shortened;
 /// assert_eq!([shortened("größe", 3), shortened("größe", 5)], ["grö…", "größe"]);
 /// ```
 pub fn shortened(text: &str, max: usize) -> String {

@@ -136,7 +136,6 @@ impl TaskDir {
     }
 
     /// Keeps the directory of the task that this process belongs to, for the tasks that it queues.
-    #[doc(hidden)]
     pub fn keep_for_children() {
         if let Some(path) = std::env::var_os(VARIABLE).filter(|path| !path.is_empty()) {
             let _ = File::create(Path::new(&path).join(CHILDREN));

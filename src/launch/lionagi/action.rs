@@ -44,8 +44,8 @@ pub struct LaunchContext<'a> {
 /// An `action_kind` inside `args` is ignored, so that no task can start as another kind.
 ///
 /// ```
-/// use leasehold::launch::{AllowList, LaunchContext, build_command};
-/// use leasehold::domain::json::{Map, parse};
+/// use leasehold::internal::launch::{AllowList, LaunchContext, build_command};
+/// use leasehold::internal::domain::json::{Map, parse};
 ///
 /// let args = parse(r#"{"action_model": "m", "action_prompt": "ping"}"#).unwrap();
 /// let prefix = ["/opt/li".to_owned()];
@@ -56,7 +56,7 @@ pub struct LaunchContext<'a> {
 /// };
 /// let command = build_command("agent", args.as_object().unwrap(), &context)?;
 /// assert_eq!(command.argv, ["/opt/li", "agent", "--", "m", "ping"]);
-/// # Ok::<(), leasehold::launch::LaunchError>(())
+/// # Ok::<(), leasehold::internal::launch::LaunchError>(())
 /// ```
 ///
 /// # Errors

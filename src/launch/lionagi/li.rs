@@ -66,7 +66,7 @@ type SearchResult = Result<Vec<String>, String>;
 /// Finds the words that start `li`: `[path]`, or `[interpreter, "-m", module]`.
 ///
 /// ```
-/// use leasehold::launch::{LiSearch, find_li};
+/// use leasehold::internal::launch::{LiSearch, find_li};
 ///
 /// let search = LiSearch { path: Some("/nonexistent".into()), interpreter: None };
 /// let error = find_li(&search).unwrap_err();

@@ -12,8 +12,8 @@ use crate::domain::json::Map;
 /// written as in Python ([`python_str`]). A placeholder without a value stays.
 ///
 /// ```
-/// use leasehold::launch::template::render;
-/// use leasehold::domain::json::Map;
+/// use leasehold::internal::launch::template::render;
+/// use leasehold::types::Map;
 ///
 /// let trigger = Map::from_iter([("pr".to_owned(), serde_json::json!(42).into())]);
 /// assert_eq!(render("review {{pr}} of {{ pr }}, {{who}}", &trigger), "review 42 of {{ pr }}, {{who}}");

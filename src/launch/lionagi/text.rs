@@ -9,7 +9,7 @@ use crate::domain::json::{Number, Value};
 /// The text of `str(value)` in Python.
 ///
 /// ```
-/// use leasehold::launch::text::python_str;
+/// use leasehold::internal::launch::text::python_str;
 /// use serde_json::json;
 ///
 /// assert_eq!(python_str(&json!(true).into()), "True");

@@ -58,7 +58,7 @@ const FLAGS: OFlags =
 ///
 /// ```
 /// use std::collections::BTreeSet;
-/// use leasehold::process::machine_lock::{LockDir, LockState};
+/// use leasehold::internal::process::machine_lock::{LockDir, LockState};
 ///
 /// let dir = tempfile::tempdir().unwrap();
 /// let locks = LockDir::open(dir.path()).unwrap();

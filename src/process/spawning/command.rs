@@ -47,7 +47,7 @@ impl TaskCommand {
     /// Creates a command with these arguments, and defaults for the rest.
     ///
     /// ```
-    /// use leasehold::process::{TaskIdentity, TaskCommand};
+    /// use leasehold::internal::process::{TaskIdentity, TaskCommand};
     ///
     /// let identity =
     ///     TaskIdentity { task_id: "r1".into(), attempt: 1, invocation_id: "0123456789ab".into() };

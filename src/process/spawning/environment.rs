@@ -15,7 +15,7 @@ use super::{compat, libpq};
 /// Which variables of this process a task inherits.
 ///
 /// ```
-/// use leasehold::process::Inherit;
+/// use leasehold::types::Inherit;
 ///
 /// let inherit = Inherit::only(["PATH", "LC_*"]).unwrap();
 /// assert!(inherit.admits("LC_ALL".as_ref()));
@@ -100,7 +100,7 @@ pub(crate) fn connection_variables() -> impl Iterator<Item = (OsString, OsString
 /// are set last, so nothing can forge them.
 ///
 /// ```
-/// use leasehold::process::{TaskIdentity, child_environment};
+/// use leasehold::internal::process::{TaskIdentity, child_environment};
 ///
 /// let identity =
 ///     TaskIdentity { task_id: "r1".into(), attempt: 3, invocation_id: "0123456789ab".into() };

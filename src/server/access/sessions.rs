@@ -12,7 +12,7 @@ use actix_web::http::header;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use hmac::{Hmac, KeyInit, Mac};
-use leasehold::clock::{Clock, SystemClock};
+use leasehold::internal::clock::{Clock, SystemClock};
 use sha2::Sha256;
 use subtle::ConstantTimeEq;
 

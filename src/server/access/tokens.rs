@@ -10,8 +10,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::decode;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::decode;
 use tracing::{error, info};
 
 use super::{Scope, random};

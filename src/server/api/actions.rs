@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use leasehold::client::{Found, LeftOutReason, RetryOptions, RetryReport, Selection, TaskRef};
-use leasehold::domain::redrive::NewTry;
-use leasehold::domain::settings::When;
-use leasehold::environment::Environment;
-use leasehold::store::Run;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::redrive::NewTry;
+use leasehold::internal::domain::settings::When;
+use leasehold::internal::environment::Environment;
+use leasehold::internal::store::Run;
 
 use crate::server::agents::ReplyChanges;
 use crate::server::answers::{OrBatch, ShownBatch, Task};

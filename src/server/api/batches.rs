@@ -1,7 +1,7 @@
 //! Endpoints that submit, list and describe batches.
 
 use leasehold::NewTask;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::status::Status;
 use leasehold::internal::{Comparison, Configurations};
 use schemars::JsonSchema;
 use serde::Deserialize;

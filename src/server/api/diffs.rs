@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use actix_web::HttpResponse;
 use leasehold::client::{Changes, NoDiff};
-use leasehold::store::Run;
+use leasehold::internal::store::Run;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::sync::Semaphore;

@@ -1,7 +1,7 @@
 //! Endpoints for the output of tasks.
 
 use actix_web::HttpResponse;
-use leasehold::domain::words::short_id;
+use leasehold::internal::domain::words::short_id;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

@@ -2,7 +2,7 @@
 
 use jiff::tz::TimeZone;
 use leasehold::client::Report;
-use leasehold::domain::notation::past_moment;
+use leasehold::internal::domain::notation::past_moment;
 use schemars::JsonSchema;
 use serde::Deserialize;
 

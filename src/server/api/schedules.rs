@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use leasehold::domain::schedule::Overlap;
-use leasehold::domain::spec::Seconds;
+use leasehold::internal::domain::schedule::Overlap;
+use leasehold::internal::domain::spec::Seconds;
 use leasehold::{NewSchedule, Patch, Spec};
 use schemars::JsonSchema;
 use serde::Deserialize;

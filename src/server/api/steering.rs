@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use leasehold::Patch;
 use leasehold::client::{ChangeReport, Found, LeftOutReason, Selection};
+use leasehold::internal::QueueExt;
 use leasehold::types::Batch;
 
 use crate::server::answers::{OrBatch, ShownBatch, Task};

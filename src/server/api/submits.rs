@@ -3,7 +3,8 @@
 use std::collections::HashSet;
 
 use actix_web::http::header::HeaderMap;
-use leasehold::domain::limit::of_token;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::limit::of_token;
 use leasehold::{Draft, NewTask, Patch, Spec};
 
 use crate::server::Web;
@@ -102,7 +103,7 @@ pub(super) async fn submit_many(input: Input<Nothing, ManyForm>) -> Answer<Submi
     for (index, task) in tasks.iter().enumerate() {
         let has_tree = task.settings.worktree.is_some();
         let options = &task.settings.options;
-        let host = (options.on_host, options.cpus, options.mem);
+        let host = (options.on_host.clone(), options.cpus, options.mem);
         // Each check may run git.
         if checked.insert((&task.app.action_kind, &task.settings.cwd, has_tree, host)) {
             warnings.extend(input.web.warnings(task).await);

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use leasehold::client::{Found, Queued, TaskCursor, TaskDetail, TaskFilter};
-use leasehold::domain::status::Status;
-use leasehold::domain::why::Finding as Checked;
-use leasehold::store::Run;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::Finding as Checked;
+use leasehold::internal::store::Run;
 use leasehold::types::{HostName, SubmitterFilter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer};
@@ -22,7 +22,7 @@ use crate::view::reasons::{LockLooks, needs_of, reasons};
 use crate::view::tasks::Labels;
 use crate::view::work::explain_end;
 use crate::view::worktrees::worktrees_of;
-use leasehold::domain::words::short_id;
+use leasehold::internal::domain::words::short_id;
 
 /// The most tasks of one answer.
 const MOST: u32 = 1000;

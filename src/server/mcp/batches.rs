@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 use std::time::Duration;
 
-use leasehold::domain::status::Status;
 use leasehold::internal::Comparison;
+use leasehold::internal::domain::status::Status;
 use leasehold::internal::waits::WaitOutcome;
 use leasehold::types::Batch;
 use rmcp::model::{CallToolResult, ContentBlock, Tool, ToolAnnotations};

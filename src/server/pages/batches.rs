@@ -10,10 +10,10 @@ use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::BatchTask;
 use leasehold::client::WorkState;
-use leasehold::domain::batch::{Batch, BatchCounts};
-use leasehold::domain::results::{ResultColumn, text_of};
-use leasehold::domain::status::Status;
-use leasehold::domain::words::shortened;
+use leasehold::internal::domain::batch::{Batch, BatchCounts};
+use leasehold::internal::domain::results::{ResultColumn, text_of};
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::shortened;
 use maud::{Html, html};
 
 use results::{Results, View};

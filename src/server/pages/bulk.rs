@@ -7,12 +7,12 @@ use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{
     HistoryFate, LeftOut, LeftOutReason, MOST_COUNTED, RetryOptions, Selection,
 };
-use leasehold::domain::reason::ReasonCode;
-use leasehold::domain::redrive::RedriveRefusal;
-use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
-use leasehold::domain::words::{plural, short_id};
-use leasehold::store::Run;
+use leasehold::internal::domain::reason::ReasonCode;
+use leasehold::internal::domain::redrive::RedriveRefusal;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::{plural, short_id};
+use leasehold::internal::store::Run;
 use leasehold::types::AgentOutcome;
 use leasehold::{Error, Queue};
 use maud::{Html, html};

@@ -6,8 +6,8 @@ use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{Changes, ResultState, TaskDetail};
 use leasehold::client::{WorkReason, WorkState, WorkSummary};
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::Worktree;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::domain::worktree::Worktree;
 use leasehold::internal::{last_turn, range_of};
 use maud::{Html, html};
 

@@ -1,14 +1,14 @@
 //! Decides which buttons may pay an agent.
 
-use leasehold::agents::Agent;
 use leasehold::client::{TaskFilter, TaskGroup};
-use leasehold::domain::batch::Batch;
-use leasehold::domain::kinds::{self, COMMAND};
-use leasehold::domain::limit;
-use leasehold::domain::pause::Scope;
-use leasehold::domain::schedule::ScheduledTask;
-use leasehold::domain::status::Status;
-use leasehold::store::{Run, Schedule};
+use leasehold::internal::agents::Agent;
+use leasehold::internal::domain::batch::Batch;
+use leasehold::internal::domain::kinds::{self, COMMAND};
+use leasehold::internal::domain::limit;
+use leasehold::internal::domain::pause::Scope;
+use leasehold::internal::domain::schedule::ScheduledTask;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::{Run, Schedule};
 
 use crate::server::Web;
 use crate::server::answers::Task;

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use actix_web::HttpRequest;
 use actix_web::web::Query;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::{DiffFile, PatchOptions};
 use maud::{Html, html};
 use serde::Deserialize;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::domain::words::short_id;
+use leasehold::internal::domain::words::short_id;
 use leasehold::internal::{drafts, save_draft};
 use maud::{Html, html};
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! What speaks for a result: its check, and what its tests prove.
 
 use leasehold::client::{CheckResult, Turn, WorkSummary};
-use leasehold::domain::describe::quoted;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::outdated_check;
 use maud::{Html, html};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use leasehold::domain::gpus::in_words;
+use leasehold::internal::domain::gpus::in_words;
 use leasehold::types::{GpuState, WorkerGpus};
 use maud::{Html, html};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use leasehold::client::{DependencyGraph, GraphNode};
-use leasehold::domain::harmless::cut;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::harmless::cut;
+use leasehold::internal::domain::status::Status;
 use maud::{Html, html};
 
 use super::{mark_of, words};

@@ -1,7 +1,7 @@
 //! The life of a task as one line: when it waited, ran and was parked.
 
-use leasehold::domain::reason::ReasonCode;
-use leasehold::store::{EndedAttempt, HistoryEntry, Run};
+use leasehold::internal::domain::reason::ReasonCode;
+use leasehold::internal::store::{EndedAttempt, HistoryEntry, Run};
 use maud::{Html, html};
 
 use super::length;

@@ -1,6 +1,6 @@
 //! The only HTML of a page that maud does not escape. The Markdown renderer has escaped it.
 
-use leasehold::domain::markdown;
+use leasehold::internal::domain::markdown;
 use maud::{Html, html};
 
 pub(super) fn rendered(text: &str) -> Html {

@@ -3,7 +3,7 @@
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::Spec;
-use leasehold::domain::agent_options::Access;
+use leasehold::internal::domain::agent_options::Access;
 use maud::{Html, html};
 use serde_json::{Map, Value, json};
 

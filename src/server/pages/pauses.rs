@@ -2,7 +2,7 @@
 
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::domain::pause::{Pause, Scope as Paused};
+use leasehold::internal::domain::pause::{Pause, Scope as Paused};
 use maud::{Html, html};
 
 use super::costly::Backlog;

@@ -1,9 +1,9 @@
 //! Small plots, drawn by the server.
 
 use indexmap::IndexSet;
-use leasehold::domain::results::number_in;
-use leasehold::domain::words::shortened;
 use leasehold::internal::Sort;
+use leasehold::internal::domain::results::number_in;
+use leasehold::internal::domain::words::shortened;
 use maud::{Html, html};
 
 use crate::view::harmless::harmless;

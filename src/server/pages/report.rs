@@ -6,7 +6,7 @@ use leasehold::client::{
     HeldResult, Notice, NoticeSubject, Report, ReportCounts, ReportedTask, TaskGroup, Timeline,
     WorkState,
 };
-use leasehold::domain::markdown::prose;
+use leasehold::internal::domain::markdown::prose;
 use maud::{Html, html};
 use serde::Deserialize;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use leasehold::domain::status::Status;
-use leasehold::store::Run;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::Run;
 use maud::Html;
 
 use super::costly::Price;

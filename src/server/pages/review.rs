@@ -3,7 +3,8 @@
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
 use leasehold::client::{ResultState, Turn, WorkReason};
-use leasehold::domain::worktree::Worktree;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::worktree::Worktree;
 use leasehold::internal::has_lost_session;
 use leasehold::internal::{Reviewed, mark_reviewed, reviewed};
 use maud::{Html, html};

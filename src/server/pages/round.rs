@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use actix_web::HttpRequest;
 use actix_web::web::Query;
 use leasehold::client::{Report, ReportedTask, ResultState, Turn};
-use leasehold::domain::words::short_id;
+use leasehold::internal::domain::words::short_id;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 

@@ -1,7 +1,7 @@
 //! The checkboxes and buttons that apply an action to many tasks.
 
 use leasehold::client::MOST_COUNTED;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::status::Status;
 use maud::{Html, html};
 
 use super::Reader;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use actix_web::web::{Data, Payload};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::domain::secret::masked;
+use leasehold::internal::domain::secret::masked;
 use leasehold::internal::{save_sent_comments, sent_comments};
 use maud::{Html, html};
 use serde::{Deserialize, Serialize};

@@ -6,7 +6,7 @@ use actix_web::http::header::{self, HeaderName, HeaderValue};
 use actix_web::http::{Method, StatusCode};
 use actix_web::web::{self, Data, Path, Payload};
 use actix_web::{HttpMessage, HttpRequest, HttpResponse};
-use leasehold::process::peer::is_users_own;
+use leasehold::internal::process::peer::is_users_own;
 use maud::{Html, html};
 use serde::Deserialize;
 use serde_json::json;

@@ -282,7 +282,9 @@ impl Submit {
         let after = match self.settings.reply_to() {
             Some(first) => {
                 let mut after = conversations::join(conn, first, &self.id, after)?;
-                if let Some((request, parent)) = self.settings.options.repair.as_deref().cloned().zip(parent) {
+                if let Some((request, parent)) =
+                    self.settings.options.repair.as_deref().cloned().zip(parent)
+                {
                     merges::join_repair(conn, &self.id, parent.id, &request, &mut after)?;
                 }
                 &{ after }

@@ -158,7 +158,9 @@ pub(crate) fn resumed_totals(task_ids: Vec<String>) -> impl Query<Output = HashM
             {
                 total.include(&facts.spent);
                 count += 1;
-                if let Some(parent) = facts.settings.options.resumes.as_ref().and(task.chain_parent_id) {
+                if let Some(parent) =
+                    facts.settings.options.resumes.as_ref().and(task.chain_parent_id)
+                {
                     next = find_task(parent).run(conn)?;
                     // The report lists a task that has simply completed on its own line.
                     next = next.filter(|parent| {

@@ -4,9 +4,9 @@ use std::collections::{HashMap, HashSet};
 
 use indexmap::IndexSet;
 use leasehold::client::{BatchTask, TaskSummary};
-use leasehold::domain::results::{ResultColumn, ResultColumns, text_of};
+use leasehold::internal::domain::results::{ResultColumn, ResultColumns, text_of};
 use leasehold::internal::pruned_task;
-use leasehold::store::Run;
+use leasehold::internal::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 

@@ -1,6 +1,7 @@
 //! Random cleaning of graphs with batches and worktrees. Whatever stays must still be able to finish.
 
 use leasehold::client::NewBatch;
+use leasehold::internal::QueueExt;
 use leasehold::types::Parameters;
 use serde_json::json;
 

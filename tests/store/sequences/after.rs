@@ -1,17 +1,17 @@
 //! Random operations on workflow steps and notifications, and retries and pruning of ended tasks.
 
-use leasehold::domain::dispatch::DispatchStatus;
-use leasehold::domain::idempotency_key::IdempotencyKey;
-use leasehold::domain::notification::{Backoff, Failed};
-use leasehold::domain::reason::{Reason, ReasonCode};
-use leasehold::domain::run::Attempt;
-use leasehold::domain::settings::TaskSettings;
-use leasehold::domain::status::Status;
-use leasehold::domain::task::TaskSpec;
-use leasehold::domain::transition::{
+use leasehold::internal::domain::dispatch::DispatchStatus;
+use leasehold::internal::domain::idempotency_key::IdempotencyKey;
+use leasehold::internal::domain::notification::{Backoff, Failed};
+use leasehold::internal::domain::reason::{Reason, ReasonCode};
+use leasehold::internal::domain::run::Attempt;
+use leasehold::internal::domain::settings::TaskSettings;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::task::TaskSpec;
+use leasehold::internal::domain::transition::{
     DispatchPatch, DispatchPrecondition, Principal, Transition, TransitionResult,
 };
-use leasehold::store::ops::{
+use leasehold::internal::store::ops::{
     ChangeDispatch, Prune, Pruned, Rejected, Resent, Retried, Retry, RetryNotification,
     SettleNotification, StepRecord, StoreSteps, Submit, Submitted, TakeNotification, Taken,
     list_steps, notification_of, settled_notifications,

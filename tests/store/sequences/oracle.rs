@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use leasehold::domain::dispatch::DispatchStatus;
-use leasehold::domain::pause::Scope;
-use leasehold::domain::status::Status;
-use leasehold::store::Run;
-use leasehold::store::ops::Submitted;
+use leasehold::internal::domain::dispatch::DispatchStatus;
+use leasehold::internal::domain::pause::Scope;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::store::Run;
+use leasehold::internal::store::ops::Submitted;
 
 /// A task fails when it loses this many leases.
 pub const MAX_LOST_LEASES: i32 = 3;

@@ -11,10 +11,11 @@ use std::sync::{Condvar, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
-use leasehold::domain::allow::AllowList;
-use leasehold::domain::task::TaskApplication;
-use leasehold::store::ops::{list_tasks, task_history};
-use leasehold::store::{HistoryEntry, Run};
+use leasehold::internal::StateDbExt;
+use leasehold::internal::domain::allow::AllowList;
+use leasehold::internal::domain::task::TaskApplication;
+use leasehold::internal::store::ops::{list_tasks, task_history};
+use leasehold::internal::store::{HistoryEntry, Run};
 use leasehold::{Config, Runtime, RuntimeConfig};
 use rustix::process::{Pid, Signal, kill_process};
 

@@ -21,8 +21,8 @@ pub mod small_disk;
 mod templates;
 
 // `manual` is also compiled into the library's unit tests, where these traits have other paths.
-use leasehold::clock::Clock;
-use leasehold::ids::IdSource;
+use leasehold::internal::clock::Clock;
+use leasehold::internal::ids::IdSource;
 
 /// Whether tests take their long forms, as in `.ci/stress`.
 pub fn is_full() -> bool {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::status::Status;
 
 use crate::bench::Bench;
 use crate::polling::{check, until};
@@ -28,7 +28,7 @@ fn counted(bench: &Bench) -> Result<(Counts, Counts), String> {
         .into_iter()
         .map(|run| {
             let needs = run.required_capabilities.unwrap().0;
-            (run.id, leasehold::domain::limit::used(&needs).map(str::to_owned).collect())
+            (run.id, leasehold::internal::domain::limit::used(&needs).map(str::to_owned).collect())
         })
         .collect();
     let (mut now, mut most) = (Counts::new(), Counts::new());

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use leasehold::process::SpawnError;
+use leasehold::internal::process::SpawnError;
 
 use crate::polling::until_async;
 use crate::skips;

@@ -6,7 +6,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::sync::LazyLock;
 
-use leasehold::store::{Mode, Store, StoreUrl};
+use leasehold::internal::store::{Mode, Store, StoreUrl};
 use tempfile::TempDir;
 
 use crate::places::{Raw, with_schema};

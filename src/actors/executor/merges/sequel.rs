@@ -57,8 +57,7 @@ async fn after_task(
     report: Option<&AgentReport>,
     ending: &mut Ending,
 ) -> Option<Sequel> {
-    let task =
-        read_task(services, &record.task_id).await.filter(|it| it.settings.options.merge)?;
+    let task = read_task(services, &record.task_id).await.filter(|it| it.settings.options.merge)?;
     let result =
         result_of(services, &record.tree_id).await.filter(|it| it.work.branch.is_some())?;
     let repaired = task.settings.options.repair.as_deref().cloned().map(|old| MergeRequest {

@@ -130,7 +130,7 @@ pub(in crate::actors::executor) async fn plan(
         stacked.extend(services.read(watched_results).await.into_iter().map(|it| it.task_id));
     }
     let checkout = tree.repository.clone();
-    let options = &settings.options;
+    let options = settings.options.clone();
     let build = move |companions| {
         Repository::open(&checkout, path.as_deref())?.candidate(
             request,
@@ -235,9 +235,7 @@ async fn checks(
         own.setup().or_else(|| others.find_map(TaskSettings::setup)).map(<[String]>::to_vec);
     // Every check runs the tests of all tasks, and so needs what any of those may see.
     let mut exposed = own.options.exposed();
-    held.iter()
-        .flat_map(|(_, settings)| settings)
-        .for_each(|it| exposed.add(it.options.exposed()));
+    held.iter().flat_map(|(_, settings)| settings).for_each(|it| exposed.add(it.options.exposed()));
     // The code of a client's reply stays in the merged branch, so its bound holds for later merges too. A merge that somebody
     // has asked for was authorized then.
     let bounds = held.iter().flat_map(|(_, settings)| settings).chain([&*own]);

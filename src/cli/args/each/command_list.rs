@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use leasehold::domain::decode::is_fence;
-use leasehold::domain::habits::{ScriptLine, pasted_character};
-use leasehold::domain::notation::excerpt;
-use leasehold::domain::secret::masked;
 use leasehold::internal::Sort;
+use leasehold::internal::domain::decode::is_fence;
+use leasehold::internal::domain::habits::{ScriptLine, pasted_character};
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::domain::secret::masked;
 
 use crate::cli::args::habits::PROMPT;
 use crate::cli::args::shell::ShellOption;

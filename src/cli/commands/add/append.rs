@@ -3,9 +3,10 @@
 use std::process::ExitCode;
 
 use leasehold::client::{Appended, NewBatch};
-use leasehold::domain::status::Status;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::status::Status;
 use leasehold::internal::doubts_about;
-use leasehold::store::{Mode, StoreUrl};
+use leasehold::internal::store::{Mode, StoreUrl};
 use leasehold::{Config, Queue};
 
 use super::QueueOptions;

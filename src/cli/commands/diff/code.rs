@@ -1,7 +1,7 @@
 //! `leasehold diff TASK --code`.
 
 use leasehold::Queue;
-use leasehold::domain::describe::quoted;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::{RanCode, ran_code, saved_patch};
 
 use super::coloured;

@@ -5,12 +5,13 @@ use std::path::Path;
 
 use leasehold::Queue;
 use leasehold::client::MergedBranch;
-use leasehold::domain::describe::quoted;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::mirror::users_branch;
+use leasehold::internal::preview::checkout_of;
 use leasehold::internal::{
     Git, MergedCommit, MergedReview, Reviewed, merged_branches, merged_review,
 };
-use leasehold::preview::checkout_of;
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 

@@ -9,10 +9,10 @@ use std::os::unix::net::UnixListener;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use leasehold::domain::build::VERSION;
+use leasehold::internal::domain::build::VERSION;
 use leasehold::internal::os::sync_file;
+use leasehold::internal::process::check_program;
 use leasehold::internal::{Git, with_terminal_signals_blocked};
-use leasehold::process::check_program;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{Mode, OFlags, open};
 use rustix::process::{Pid, Signal, kill_process};

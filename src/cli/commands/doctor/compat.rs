@@ -1,10 +1,10 @@
 //! The checks of release c796925, for scripts that select them from `doctor --json`. Most are parts of today's checks.
 
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::guardian::Facility;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::guardian::Facility;
 use leasehold::internal::os::may_gain_privileges;
-use leasehold::process::cgroup;
-use leasehold::store::StoreUrl;
+use leasehold::internal::process::cgroup;
+use leasehold::internal::store::StoreUrl;
 
 use super::finding::{Finding, finding, problem};
 use super::machine::{disk, no_cgroup, without};

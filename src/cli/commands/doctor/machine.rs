@@ -7,17 +7,17 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
 
 use leasehold::Queue;
-use leasehold::agents::Agent;
 use leasehold::client::{TaskFilter, TaskGroup};
-use leasehold::clock::{Clock, SystemClock};
-use leasehold::domain::kinds::need_li;
-use leasehold::guardian::{AttemptDir, Facility};
 use leasehold::internal::Sort;
+use leasehold::internal::agents::Agent;
+use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::kinds::need_li;
+use leasehold::internal::guardian::{AttemptDir, Facility};
+use leasehold::internal::launch::find_li;
 use leasehold::internal::os;
-use leasehold::launch::find_li;
-use leasehold::process::file_system::{is_fuse, network_name};
-use leasehold::process::slot::Slot;
-use leasehold::process::{BootTime, LockTable, cgroup, check_program};
+use leasehold::internal::process::file_system::{is_fuse, network_name};
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::process::{BootTime, LockTable, cgroup, check_program};
 use rustix::fs::{Access, access, statvfs};
 use tokio::time::timeout;
 

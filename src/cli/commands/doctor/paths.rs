@@ -1,8 +1,9 @@
 //! Checks that queued tasks name no path that every worker refuses.
 
 use leasehold::Queue;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::words::plural;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::words::plural;
 
 use super::finding::{Finding, finding, warning};
 

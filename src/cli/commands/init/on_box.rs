@@ -3,11 +3,11 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use leasehold::agents::AGENTS;
-use leasehold::domain::describe::quoted;
+use leasehold::internal::agents::AGENTS;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::os::{own_cgroups, program_of};
+use leasehold::internal::process::check_program;
 use leasehold::internal::{included_files, missing_login};
-use leasehold::process::check_program;
 
 use super::plan::Plan;
 use crate::cli::args::environment::caller;

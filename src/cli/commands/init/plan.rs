@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use leasehold::domain::describe::quoted;
 use leasehold::internal::Proposal;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::types::Words;
 
 use crate::cli::args::shell::ShellOption;

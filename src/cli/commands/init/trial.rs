@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use leasehold::domain::notation::length_in_words;
+use leasehold::internal::domain::notation::length_in_words;
 use leasehold::internal::{
     Exposed, Fault, IsolatedTrial, Proposal, SandboxStart, cause_of_check, isolation_problem,
 };

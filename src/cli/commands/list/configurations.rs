@@ -1,8 +1,8 @@
 //! `leasehold list BATCH --over NAME`.
 
 use leasehold::Queue;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::{Comparison, Configurations};
 
 use super::{List, results};

@@ -4,10 +4,10 @@ use indexmap::IndexSet;
 use leasehold::Queue;
 use leasehold::client::WorkReason;
 use leasehold::client::{BatchResults, BatchTask};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::results::ResultColumn;
-use leasehold::domain::status::Status;
-use leasehold::domain::words::{plural, short_id};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::results::ResultColumn;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::{plural, short_id};
 use leasehold::internal::{Comparison, code_spread};
 use leasehold::types::Batch;
 

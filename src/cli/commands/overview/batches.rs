@@ -1,10 +1,10 @@
 //! The batches of the overview.
 
 use leasehold::client::BatchState;
-use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::process::machine_lock::LockDir;
 use leasehold::internal::{Board, mark_of};
-use leasehold::process::machine_lock::LockDir;
 use leasehold::types::Batch;
 use unicode_width::UnicodeWidthStr;
 

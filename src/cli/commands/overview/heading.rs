@@ -2,10 +2,10 @@
 
 use jiff::tz::TimeZone;
 use leasehold::client::TaskGroup;
-use leasehold::domain::build::Build;
-use leasehold::domain::describe::quoted;
-use leasehold::domain::missed::{MissedCause, MissedRuns};
-use leasehold::domain::pause::{Pause, Scope};
+use leasehold::internal::domain::build::Build;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::missed::{MissedCause, MissedRuns};
+use leasehold::internal::domain::pause::{Pause, Scope};
 use leasehold::internal::{Board, BoardCounts, wrapped};
 use leasehold::types::Quota;
 use leasehold::{Error, Queue};

@@ -1,10 +1,10 @@
 //! `leasehold --json`.
 
 use leasehold::client::{BatchOverview, WorkSummary};
-use leasehold::domain::json::dumps;
-use leasehold::domain::secret::masked;
-use leasehold::process::machine_lock::LockDir;
-use leasehold::store::Run;
+use leasehold::internal::domain::json::dumps;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::process::machine_lock::LockDir;
+use leasehold::internal::store::Run;
 use leasehold::{Error, Queue};
 use serde::Serialize;
 

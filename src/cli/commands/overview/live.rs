@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use leasehold::client::Reconnecting;
+use leasehold::internal::Reconnecting;
 use leasehold::{Error, Queue};
 use rustix::process::{Signal, getpid, kill_process};
 use tokio::sync::Notify;

@@ -3,11 +3,11 @@
 use std::collections::HashMap;
 
 use leasehold::client::{ReportCost, WorkReason, WorkSummary};
-use leasehold::domain::secret::masked;
-use leasehold::domain::submitter::user_of;
-use leasehold::domain::worktree::Worktree;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::submitter::user_of;
+use leasehold::internal::domain::worktree::Worktree;
+use leasehold::internal::process::machine_lock::LockDir;
 use leasehold::internal::{Board, BoardList, BoardRow, has_warnings};
-use leasehold::process::machine_lock::LockDir;
 use unicode_width::UnicodeWidthStr;
 
 use super::batches;

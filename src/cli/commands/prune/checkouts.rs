@@ -5,8 +5,8 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use leasehold::domain::notation::{length_in_words, size_in_words};
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::notation::{length_in_words, size_in_words};
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::{Git, LeftWork, left_work, listed_names, scheduled_directories};
 use leasehold::{Config, Queue};
 

@@ -3,10 +3,10 @@
 use std::env;
 use std::ffi::OsString;
 
-use leasehold::domain::gpus::VISIBLE_DEVICES;
+use leasehold::internal::domain::gpus::VISIBLE_DEVICES;
 use leasehold::internal::lasting;
-use leasehold::process::libpq;
-use leasehold::store::StoreUrl;
+use leasehold::internal::process::libpq;
+use leasehold::internal::store::StoreUrl;
 
 use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::carry_over::VARIABLES;

@@ -2,11 +2,11 @@
 
 use leasehold::Queue;
 use leasehold::client::{WorkState, WorkSummary};
-use leasehold::domain::secret::masked;
-use leasehold::domain::words::plural;
 use leasehold::internal::changed_rows;
-use leasehold::process::machine_lock::LockDir;
-use leasehold::store::Run;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::process::machine_lock::LockDir;
+use leasehold::internal::store::Run;
 use leasehold::types::Batch;
 use serde::Serialize;
 

@@ -1,8 +1,8 @@
 //! The settings of a task, under the names of their flags. One that is not listed here appears as it is stored.
 
 use leasehold::client::TaskDetail;
-use leasehold::domain::json::{Map, Value};
-use leasehold::domain::notation::size_in_words;
+use leasehold::internal::domain::json::{Map, Value};
+use leasehold::internal::domain::notation::size_in_words;
 
 use crate::cli::output::outline::command_line;
 use crate::view::merges::INTERNAL_OPTIONS;

@@ -3,7 +3,7 @@
 
 use std::io::{self, BufRead, ErrorKind};
 
-use leasehold::domain::decode::Decoder;
+use leasehold::internal::domain::decode::Decoder;
 
 /// The most bytes of a line, in UTF-8.
 pub(crate) const MAX_BYTES: usize = 16 << 20;

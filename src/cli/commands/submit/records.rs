@@ -6,8 +6,8 @@ use std::collections::VecDeque;
 use std::io::{self, BufRead};
 
 use leasehold::client::MOST_TOGETHER;
-use leasehold::domain::decode::{json_advice, line_at, lookalike};
-use leasehold::domain::notation::excerpt;
+use leasehold::internal::domain::decode::{json_advice, line_at, lookalike};
+use leasehold::internal::domain::notation::excerpt;
 use serde_json::value::RawValue;
 
 use super::lines::{Line, Lines, MAX_BYTES, Step};

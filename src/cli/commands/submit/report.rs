@@ -3,10 +3,10 @@
 use std::fmt;
 
 use leasehold::client::NewTaskRefusal;
-use leasehold::domain::kinds::{ACTION_KINDS, COMMAND};
-use leasehold::domain::nearest::nearest;
-use leasehold::domain::notation::abridged;
-use leasehold::domain::task::SubmitRefusal;
+use leasehold::internal::domain::kinds::{ACTION_KINDS, COMMAND};
+use leasehold::internal::domain::nearest::nearest;
+use leasehold::internal::domain::notation::abridged;
+use leasehold::internal::domain::task::SubmitRefusal;
 use serde::Serialize;
 
 use crate::cli::args::agent_kinds::OTHER_AGENTS;

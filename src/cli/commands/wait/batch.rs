@@ -1,11 +1,11 @@
 //! Waiting for a batch.
 
 use leasehold::client::{Selection, WaitEvent, WaitOptions, WorkReason, WorkState, WorkSummary};
-use leasehold::domain::pause::{Pause, Scope};
-use leasehold::domain::task::COMMAND;
-use leasehold::domain::worktree;
+use leasehold::internal::domain::pause::{Pause, Scope};
+use leasehold::internal::domain::task::COMMAND;
+use leasehold::internal::domain::worktree;
+use leasehold::internal::store::Run;
 use leasehold::internal::waits::{first_failure_of_batch, take_stuck, unmerged};
-use leasehold::store::Run;
 use leasehold::types::Batch;
 use leasehold::{Error, Queue};
 

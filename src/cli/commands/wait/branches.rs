@@ -4,10 +4,10 @@ use std::collections::{BTreeSet, HashMap};
 use std::path::Path;
 
 use leasehold::client::{Import, ResultState};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::words::plural;
-use leasehold::domain::worktree::{TreeState, Worktree};
-use leasehold::store::Run;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::domain::worktree::{TreeState, Worktree};
+use leasehold::internal::store::Run;
 use leasehold::{Error, Queue};
 
 use super::MAX_REPORTED;

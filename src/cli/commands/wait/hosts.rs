@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use leasehold::Queue;
-use leasehold::store::Run;
+use leasehold::internal::store::Run;
 
 use crate::cli::output::failure;
 

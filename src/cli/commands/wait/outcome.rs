@@ -4,11 +4,12 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use leasehold::client::{Waited, WorkState, WorkSummary, WorkTally};
-use leasehold::domain::status::Status;
-use leasehold::domain::words::plural;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::words::plural;
 use leasehold::internal::is_piece_of_work;
+use leasehold::internal::store::Run;
 use leasehold::internal::waits::Obstacle;
-use leasehold::store::Run;
 use leasehold::{Error, Queue};
 
 use super::{MAX_REPORTED, NO_TASKS};

@@ -2,16 +2,17 @@
 
 use leasehold::Queue;
 use leasehold::client::{WorkReason, WorkState, WorkSummary};
-use leasehold::domain::ending::start_failure;
-use leasehold::domain::secret::masked;
-use leasehold::domain::status::Status;
-use leasehold::domain::why::Finding;
-use leasehold::domain::words::short_id;
+use leasehold::internal::QueueExt;
+use leasehold::internal::domain::ending::start_failure;
+use leasehold::internal::domain::secret::masked;
+use leasehold::internal::domain::status::Status;
+use leasehold::internal::domain::why::Finding;
+use leasehold::internal::domain::words::short_id;
+use leasehold::internal::process::slot::Slot;
+use leasehold::internal::store::Run;
 use leasehold::internal::{
     Explanation, FailedCheck, advice_for, doings, failed_check, open_failures, unfinished_task,
 };
-use leasehold::process::slot::Slot;
-use leasehold::store::Run;
 use leasehold::types::Batch;
 
 use super::Why;

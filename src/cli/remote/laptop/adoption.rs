@@ -3,9 +3,9 @@
 use std::io::{IsTerminal, stderr, stdin};
 use std::time::Duration;
 
-use leasehold::domain::describe::quoted;
-use leasehold::domain::notation::length_in_words;
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::notation::length_in_words;
+use leasehold::internal::domain::words::plural;
 
 use super::connection;
 use crate::cli::link::messages::Project;

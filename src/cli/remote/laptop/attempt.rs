@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::spawn;
 use std::time::{Duration, Instant};
 
-use leasehold::domain::build::VERSION;
 use leasehold::internal::die_of;
-use leasehold::process::signals::is_ignored;
+use leasehold::internal::domain::build::VERSION;
+use leasehold::internal::process::signals::is_ignored;
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 

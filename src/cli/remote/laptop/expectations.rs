@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use leasehold::environment::is_well_known;
+use leasehold::internal::environment::is_well_known;
 use leasehold::internal::is_agents_variable;
 
 use crate::cli::link::messages::Mirroring;

@@ -4,9 +4,9 @@ use std::fs::File;
 use std::io::{self, IsTerminal, stderr, stdin};
 use std::process::Stdio;
 
-use leasehold::domain::build::{Build, VERSION};
-use leasehold::domain::describe::quoted;
-use leasehold::domain::secret::masked;
+use leasehold::internal::domain::build::{Build, VERSION};
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::secret::masked;
 use leasehold::internal::os::IS_CLIENT;
 
 use super::connection::{Problem, probe};

@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::Seek;
 use std::process::{Command, Stdio};
 
-use leasehold::domain::secret::masked;
+use leasehold::internal::domain::secret::masked;
 
 use crate::cli::input::paths::home;
 use crate::cli::output::failure::Failure;

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::spawn;
 
 use leasehold::internal::os::IS_CLIENT;
-use leasehold::process::peer::is_users_own;
+use leasehold::internal::process::peer::is_users_own;
 
 use crate::cli::browser;
 use crate::cli::link::messages::random_id;

@@ -4,9 +4,9 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use leasehold::domain::describe::quoted;
-use leasehold::domain::notation::excerpt;
-use leasehold::domain::secret::masked;
+use leasehold::internal::domain::describe::quoted;
+use leasehold::internal::domain::notation::excerpt;
+use leasehold::internal::domain::secret::masked;
 use serde::{Deserialize, Serialize};
 
 use crate::cli::link::messages::{Receipt, Request, digest};

@@ -5,8 +5,8 @@ use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
-use leasehold::domain::describe::quoted;
 use leasehold::internal::CASE_MARK;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::mirror::MIRRORS_MARK;
 
 use super::files::Copies;

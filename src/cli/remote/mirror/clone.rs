@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
-use leasehold::domain::describe::quoted;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::{USERS_REFERENCES, clash_by_case};
 
 use super::repo::{Repo, is_id, set, swap};

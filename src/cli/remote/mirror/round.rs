@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
-use leasehold::domain::describe::quoted;
+use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::mirror::{LAPTOPS_HEAD, is_mirror};
 use leasehold::internal::{PUBLISHED, REBASED};
 

@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
-use leasehold::environment::Variables;
+use leasehold::internal::environment::Variables;
 use rustix::process::{Pid, Signal, kill_process_group};
 
 use crate::cli::remote::checkouts::box_directory;

@@ -18,7 +18,7 @@ use std::thread::spawn;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use leasehold::domain::build::Build;
+use leasehold::internal::domain::build::Build;
 use leasehold::internal::os::{address_without_file, peer_of};
 use rustix::process::{getuid, setsid};
 

@@ -16,7 +16,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::{sleep, spawn};
 use std::time::{Duration, Instant};
 
-use leasehold::environment::Variables;
+use leasehold::internal::environment::Variables;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::streams::{self, Streams};

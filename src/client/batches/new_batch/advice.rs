@@ -17,8 +17,7 @@ impl NewBatch {
     }
 
     /// As [`NewBatch::warnings`], for tasks that inherit some environment variables.
-    #[doc(hidden)]
-    pub fn warnings_with(&self, is_inherited: fn(&str) -> bool) -> Vec<String> {
+    pub(crate) fn warnings_with(&self, is_inherited: fn(&str) -> bool) -> Vec<String> {
         let shared = self.shared_file().map(|path| {
             format!(
                 "several tasks expect the file {}, so one may pass with another's file and get its results: put a placeholder such as {{index}} in the path",
@@ -62,8 +61,7 @@ impl NewBatch {
     }
 
     /// The names that further columns could have, to fill the braces that `columns` leave open.
-    #[doc(hidden)]
-    pub fn missing_columns(template: &NewTask, columns: &[String]) -> Vec<String> {
+    pub(crate) fn missing_columns(template: &NewTask, columns: &[String]) -> Vec<String> {
         let (columns, texts) = (Columns::new(columns), texts(template));
         let mut names: Vec<_> = texts.iter().flat_map(|text| columns.missing_in(text)).collect();
         names.sort_unstable();
@@ -72,8 +70,7 @@ impl NewBatch {
     }
 
     /// The first placeholder of this batch in a text, without its braces.
-    #[doc(hidden)]
-    pub fn placeholder_in(&self, text: &str) -> Option<String> {
+    pub(crate) fn placeholder_in(&self, text: &str) -> Option<String> {
         let found = Columns::new(self.parameters.columns()).placeholders_in(text);
         found.into_iter().next().map(|placeholder| placeholder.text)
     }

@@ -14,7 +14,6 @@ const MAX_SHOWN_BYTES: usize = 200;
 const MAX_CHECKED: usize = 1000;
 
 /// Says how the part after `NAME=` is read, and what to write instead, if it looks like another notation.
-#[doc(hidden)]
 pub fn values_warning(name: &str, text: &str) -> Option<String> {
     let text = text.trim();
     let items = items(text).ok()?;

@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 /// What a worker may call in addition to the public internet. The default is nothing.
 ///
 /// ```
-/// use leasehold::domain::notification::address::Allowed;
+/// use leasehold::types::Allowed;
 /// let allowed = Allowed::parse(["10.1.0.0/16", "hooks.internal"]).unwrap();
 /// assert!(allowed.admits("any", "10.1.2.3".parse().unwrap()));
 /// assert!(!allowed.admits("any", "10.2.2.3".parse().unwrap()));

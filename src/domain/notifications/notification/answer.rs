@@ -50,7 +50,7 @@ impl Answer {
 /// The receiver has not accepted the notification.
 ///
 /// ```
-/// use leasehold::domain::notification::judge;
+/// use leasehold::internal::domain::notification::judge;
 /// assert!(judge(204, None, 0.0).is_ok());
 /// assert!(judge(410, None, 0.0).unwrap_err().is_final);
 /// assert_eq!(judge(503, Some("120"), 0.0).unwrap_err().wait, Some(120.0));

@@ -70,7 +70,7 @@ impl Destination {
     /// What to give instead.
     ///
     /// ```
-    /// use leasehold::domain::notification::Destination;
+    /// use leasehold::internal::domain::notification::Destination;
     /// let Ok(Destination::Http(target)) = Destination::parse("https://Example.com/a?b=c") else {
     ///     panic!("an address is expected");
     /// };

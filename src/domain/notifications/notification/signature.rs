@@ -66,7 +66,7 @@ impl SigningKey {
     /// is the time of sending, in Unix seconds.
     ///
     /// ```
-    /// use leasehold::domain::notification::SigningKey;
+    /// use leasehold::types::SigningKey;
     /// let key = SigningKey::parse(b"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap();
     /// assert_eq!(
     ///     key.sign("msg_p5jXN8AQM9LWM0D4loKWxJek", 1614265330, br#"{"test": 2432232314}"#),

@@ -23,7 +23,7 @@ const CALENDAR_UNITS: [&str; 9] =
 /// The text is not valid, or is ambiguous.
 ///
 /// ```
-/// use leasehold::domain::notation;
+/// use leasehold::internal::domain::notation;
 /// assert_eq!(notation::length("1m30s").unwrap().as_secs(), 90);
 /// ```
 pub fn length(text: &str) -> Result<Duration, String> {
@@ -100,7 +100,7 @@ fn sum_of_terms(text: &str) -> Result<Duration, Option<&'static str>> {
 /// Formats a duration: `40 s`, `12 min`, `1 h 12 min`, `3 d 4 h`.
 ///
 /// ```
-/// use leasehold::domain::notation::length_in_words;
+/// use leasehold::internal::domain::notation::length_in_words;
 /// assert_eq!(length_in_words(4320.0), "1 h 12 min");
 /// ```
 pub fn length_in_words(seconds: f64) -> String {

@@ -23,7 +23,7 @@ const MAX_BARE_SECONDS: f64 = 1e9;
 /// The text is not valid, or is ambiguous.
 ///
 /// ```
-/// use leasehold::domain::notation;
+/// use leasehold::internal::domain::notation;
 /// let zone = jiff::tz::TimeZone::UTC;
 /// assert_eq!(notation::moment("1970-01-01T00:01:00Z", 0.0, &zone), Ok(60.0));
 /// assert_eq!(notation::moment("10m", 1000.0, &zone), Ok(1600.0));
@@ -39,7 +39,7 @@ pub fn moment(text: &str, now: f64, zone: &TimeZone) -> Result<f64, String> {
 /// The text is not valid, is ambiguous, or means a time in the future.
 ///
 /// ```
-/// use leasehold::domain::notation;
+/// use leasehold::internal::domain::notation;
 /// let zone = jiff::tz::TimeZone::UTC;
 /// assert_eq!(notation::past_moment("10m", 90_000.0, &zone), Ok(89_400.0));
 /// assert_eq!(notation::past_moment("22:00", 90_000.0, &zone), Ok(79_200.0));

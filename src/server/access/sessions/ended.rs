@@ -8,7 +8,7 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
-use leasehold::process::damage::aside;
+use leasehold::internal::process::damage::aside;
 use rustix::fs::fsync;
 use tracing::warn;
 

@@ -5,8 +5,8 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::decode;
-use leasehold::process::damage::aside;
+use leasehold::internal::domain::decode;
+use leasehold::internal::process::damage::aside;
 use rustix::fs::fsync;
 
 use super::{Scope, Token, format};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use leasehold::domain::decode;
+use leasehold::internal::domain::decode;
 
 use super::{Scope, Token};
 

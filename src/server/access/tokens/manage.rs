@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use leasehold::domain::nearest::nearest;
+use leasehold::internal::domain::nearest::nearest;
 
 use super::file::{self, Contents};
 use super::format::{self, HEADER, MIN_SECRET, OLD_HEADER, PREFIX, Parsed};

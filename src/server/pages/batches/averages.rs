@@ -1,7 +1,7 @@
 //! The results on the page of a batch, averaged over some of its parameters.
 
-use leasehold::domain::batch::Batch;
-use leasehold::domain::words::shortened;
+use leasehold::internal::domain::batch::Batch;
+use leasehold::internal::domain::words::shortened;
 use leasehold::internal::{Comparison, Configurations};
 use maud::{Html, html};
 

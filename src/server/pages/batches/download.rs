@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
-use leasehold::domain::batch::Batch;
 use leasehold::internal::Comparison;
+use leasehold::internal::domain::batch::Batch;
 
 use super::results::View;
 use super::{Tab, averages};

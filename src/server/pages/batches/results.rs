@@ -2,9 +2,9 @@
 
 use indexmap::IndexSet;
 use leasehold::client::BatchTask;
-use leasehold::domain::batch::Batch;
-use leasehold::domain::results::{ResultColumn, ResultColumns, number_in, text_of};
-use leasehold::domain::status::Status;
+use leasehold::internal::domain::batch::Batch;
+use leasehold::internal::domain::results::{ResultColumn, ResultColumns, number_in, text_of};
+use leasehold::internal::domain::status::Status;
 use maud::{Html, html};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-use leasehold::domain::words::plural;
+use leasehold::internal::domain::words::plural;
 use maud::{Html, html};
 
 use super::syntax::{Colours, Highlighter};

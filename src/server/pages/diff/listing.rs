@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use leasehold::domain::worktree::Diff;
+use leasehold::internal::domain::worktree::Diff;
 use leasehold::internal::{DiffFile, DiffRange, PatchOptions, Sort};
 
 use crate::server::api::diffs::with_git;

@@ -8,11 +8,12 @@ use std::time::Instant;
 use std::{env, io};
 
 use leasehold::Queue;
-use leasehold::agents::AGENTS;
 use leasehold::client::{Found, WorkState};
-use leasehold::domain::status::Status;
+use leasehold::internal::QueueExt;
+use leasehold::internal::agents::AGENTS;
+use leasehold::internal::domain::status::Status;
 use leasehold::internal::os::named_pipe;
-use leasehold::process::check_program;
+use leasehold::internal::process::check_program;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 

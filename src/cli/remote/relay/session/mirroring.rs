@@ -7,8 +7,8 @@ use std::cell::OnceCell;
 use std::io;
 use std::time::Instant;
 
-use leasehold::domain::words::plural;
-use leasehold::environment::Variables;
+use leasehold::internal::domain::words::plural;
+use leasehold::internal::environment::Variables;
 
 use super::{Session, locked};
 use crate::cli::link::forwarded::CheckoutState;

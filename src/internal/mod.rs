@@ -1,4 +1,33 @@
-//! What only the `leasehold` program needs. Nothing here is part of the API: any commit may change or remove it.
+//! The door to the rest of the library, for the `leasehold` program and the tests. Nothing here is part of the API: any commit may
+//! change or remove it.
+
+mod methods;
+
+/// Re-exports the public items of private modules.
+macro_rules! modules {
+    ($($name:ident),*) => {
+        $(pub mod $name { pub use crate::$name::*; })*
+    };
+}
+
+modules!(
+    agents,
+    clock,
+    domain,
+    environment,
+    guardian,
+    ids,
+    launch,
+    notify,
+    process,
+    relocation,
+    report,
+    runtime,
+    store,
+    studio
+);
+
+pub use methods::*;
 
 pub use crate::agents::li::message_in;
 pub use crate::agents::sandbox::broken_sandbox;
@@ -15,10 +44,13 @@ pub use crate::client::directories::{
 };
 pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::isolated_reply::{isolation_of_reply, set_min_isolation};
+pub use crate::client::logs::last_output;
+pub use crate::client::merge::MergePlan;
 pub use crate::client::pacer::Pacer;
 pub use crate::client::progress::doings;
 pub use crate::client::prune::{count_pruned_rows, forgettable, losing_results};
 pub use crate::client::quotas::set_use_reserve;
+pub use crate::client::reconnect::Reconnecting;
 pub use crate::client::reply::start_new_session;
 pub use crate::client::resources::size_warnings;
 pub use crate::client::retry::base::take_in_base;
@@ -32,6 +64,7 @@ pub use crate::client::studio::{
     account_variables, environment_of_run, probe_accounts_of_runs, refresh_keys_of_runs, submit_run,
 };
 pub use crate::client::takeover::{Account, Handover, Resumption, Site, handover};
+pub use crate::client::travel::TravelNotes;
 pub use crate::client::work_details::{FailedCheck, advice_for, failed_check, unfinished_task};
 pub use crate::client::work_state::{is_piece_of_work, one_per_work};
 pub use crate::domain::cause::cause_of_check;
@@ -60,7 +93,7 @@ pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem}
 pub use crate::worktree::{
     CASE_MARK, Caveat, DiffFile, DiffRange, Fault, Git, INSTALLED, PUBLISHED, PatchOptions,
     Proposal, REBASED, USERS_REFERENCES, WorktreeError, caveats, clash_by_case, displaced_branch,
-    included_files, is_disposable, lacks_packages, mirror,
+    included_files, is_disposable, lacks_packages, mirror, preview,
 };
 
 /// Such as `a, b, c and 2 more`. Nothing without names.
