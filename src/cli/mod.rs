@@ -132,7 +132,6 @@ verbs! {
     Pause(pause::Pause),
     Resume(pause::Resume),
     Events(events::Events),
-    #[command(alias = "notices")]
     Notifications(notifications::Notifications),
     Backup(backup::Backup),
     Restore(restore::Restore),

@@ -4,7 +4,6 @@
 
 pub mod batch;
 pub mod build;
-pub(crate) mod compat;
 pub mod consistency;
 pub(crate) mod erased;
 mod leases;

@@ -8,9 +8,6 @@ use crate::domain::settings::TaskSettings;
 use crate::environment::{Variables, of_task};
 use crate::worktree::committed_file;
 
-/// Custom kinds have copied this prompt from the retry command of an earlier release.
-const RELEASED_RETRY_PROMPT: &str = "Go on.";
-
 /// Who will pay for a task of this agent, on a worker with these variables. This reads files, and may run git.
 pub(crate) fn bill(agent: &Agent, settings: &TaskSettings, worker: Variables) -> Bill {
     agent.bill(&of_task(settings, worker), settings, &|path| committed_file(settings, path))
@@ -30,12 +27,7 @@ pub(super) fn agent_command(
         return Err(why);
     }
     let prompt = values.get("prompt").and_then(Value::as_str);
-    let repeating = |argument: &String| match argument == RELEASED_RETRY_PROMPT && prompt.is_some()
-    {
-        true => "{prompt}".to_owned(),
-        false => argument.clone(),
-    };
-    let mut retry: Option<Vec<String>> = retry.map(|retry| retry.iter().map(repeating).collect());
+    let mut retry = retry.map(<[String]>::to_vec);
     let can_reply = |retry: &Vec<String>| {
         ["prompt", "session"].iter().all(|name| placeholders(retry).contains(*name))
     };

@@ -33,8 +33,8 @@ pub(crate) use locks::{file_users, presence, sqlite_file};
 pub use locks::{machine_lock, slot};
 pub use os::{cgroup, file_system, signals};
 pub(crate) use spawning::{
-    bounded, compat, helper, launch, leader, program, search_path, spawn, spawn_error, start_step,
-    stdin, temp_file,
+    bounded, helper, launch, leader, program, search_path, spawn, spawn_error, start_step, stdin,
+    temp_file,
 };
 use spawning::{command, ending, environment, tail};
 pub use spawning::{direct, libpq};

@@ -56,22 +56,6 @@ fn a_resume_has_the_prompt_the_reason_and_the_rest_of_the_budget() {
 }
 
 #[test]
-fn a_released_retry_command_repeats_the_prompt() {
-    on_sqlite(|bench| {
-        configure(
-            bench,
-            "[kind.claude]\ncommand = ['claude', '{prompt}']\nretry = ['claude', '-r', '{session}', 'Go on.']",
-        );
-        plan(bench, &["overload"]);
-        run(bench, &["submit", "claude", "--arg", "prompt=Fix it", "--max-failures", "2"]);
-        work(bench, &[]);
-        for part in ["-r ceab", "Fix it", "Repeated 529"] {
-            assert_has(call(bench, 2), part);
-        }
-    });
-}
-
-#[test]
 fn starting_over_after_a_lost_session_costs_no_failure() {
     for (name, lost) in
         [("claude", "session-lost"), ("codex", "session-lost"), ("codex", "session-empty")]

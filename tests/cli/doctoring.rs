@@ -27,10 +27,9 @@ fn examined(cli: &Cli, words: &[&str]) -> (i32, Vec<Value>) {
     let (text, json) = (answer(&[]), answer(&["--json"]));
     assert_eq!((text.err.as_str(), json.err.as_str()), ("", ""));
     assert_eq!(text.code, json.code);
-    let mut rows: Vec<Value> = serde_json::from_str(&json.out).unwrap();
+    let rows: Vec<Value> = serde_json::from_str(&json.out).unwrap();
     let lines: Vec<&str> = text.out.lines().collect();
-    // The checks of release c796925 follow, in JSON only.
-    assert_eq!(rows.split_off(lines.len())[0]["check"], "pidfd", "{}", text.out);
+    assert_eq!(rows.len(), lines.len(), "{}", text.out);
     for (line, row) in lines.iter().zip(&rows) {
         assert_eq!(keys(row).into_iter().collect::<Vec<_>>(), ["check", "state", "todo", "what"]);
         let start =

@@ -85,7 +85,6 @@ fn each_event_is_a_line_or_a_json_object_with_the_columns_of_its_transition() {
             "id",
             "previous_status",
             "reason_code",
-            "run_id",
             "source",
             "status",
             "task_id",

@@ -43,7 +43,7 @@ fn verify_finds_nothing_in_a_normally_used_store() {
         assert_eq!(output, "2 tasks, 3 transitions: nothing is wrong\n");
         let all = cli.json(&["verify", "--json"]);
         let expected = json!({
-            "tasks": 2, "transitions": 3, "notifications": 0, "faults": [], "runs": 2, "facts": 3, "notices": 0,
+            "tasks": 2, "transitions": 3, "notifications": 0, "faults": [],
         });
         assert_eq!(all, expected);
     }

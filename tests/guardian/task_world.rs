@@ -171,8 +171,6 @@ fn a_task_gets_exactly_the_given_environment() {
             "D",
             "KEEP",
             "LEASEHOLD_ATTEMPT",
-            "LEASEHOLD_EPOCH",
-            "LEASEHOLD_RUN_ID",
             "LEASEHOLD_TASK_ID",
             "LEASEHOLD_TASK_MARK",
             "LIONAGI_INVOCATION_ID",

@@ -216,9 +216,9 @@ fn a_new_worker_finishes_the_stored_tasks() {
 }
 
 #[test]
-fn a_pending_notification_is_sent_with_both_names_of_the_id() {
+fn a_pending_notification_is_sent_with_its_task_id() {
     on_all(|store| {
-        let tell = r#"mkdir bin; printf '#!/bin/sh\n(cat; echo; echo $LEASEHOLD_RUN_ID $LEASEHOLD_EPOCH) >new; mv new told' >bin/tell
+        let tell = r#"mkdir bin; printf '#!/bin/sh\n(cat; echo; echo $LEASEHOLD_TASK_ID $LEASEHOLD_ATTEMPT) >new; mv new told' >bin/tell
                       chmod +x bin/tell"#;
         output_of(store.place.command("sh").args(["-ec", tell]));
         store.place.raw().run("UPDATE dispatch_outbox SET status = 'pending', next_attempt_at = 1e10 WHERE deliver_to = 'command:tell' AND kind <> 'leasehold.message'");
@@ -227,7 +227,7 @@ fn a_pending_notification_is_sent_with_both_names_of_the_id() {
             until(|| fs::read_to_string(store.file("told")).map_err(|error| error.to_string()));
         let (payload, variables) = told.split_once('\n').unwrap();
         let (payload, id) = (serde_json::from_str::<Value>(payload).unwrap(), store.id("failed"));
-        assert_eq!([&payload["data"]["task_id"], &payload["data"]["run_id"]], [id, id]);
+        assert_eq!(payload["data"]["task_id"], id);
         assert_eq!(variables.trim(), format!("{id} 2"));
     });
 }

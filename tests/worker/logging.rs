@@ -111,7 +111,9 @@ fn the_log_filter_selects_what_is_logged() {
         let log = bench.work(&["--once", "--log", "off"]).log();
         assert_eq!(log, "");
         bench.submit(&sh("true"));
-        let log = bench.work(&["--once", "--log", "warn,leasehold::actors::outcome=info"]).log();
+        let log = bench
+            .work(&["--once", "--log", "warn,leasehold::actors::executor::outcome=info"])
+            .log();
         assert_eq!(log.lines().count(), 1, "{log}");
         assert!(log.contains("ended status=completed"), "{log}");
     });

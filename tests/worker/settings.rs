@@ -83,8 +83,8 @@ fn an_allow_list_keeps_the_other_variables_of_the_worker_from_tasks() {
         let names: Vec<_> = bench.lines("names");
         let ignored = ["PWD", "OLDPWD", "SHLVL", "_", "LEASEHOLD_STATE_DIR", "LEASEHOLD_STORE"];
         let names: Vec<_> = names.iter().filter(|name| !ignored.contains(&name.as_str())).collect();
-        let ours = ["ATTEMPT", "EPOCH", "RUN_ID", "TASK_DIR", "TASK_ID", "TASK_MARK"]
-            .map(|name| format!("LEASEHOLD_{name}"));
+        let ours =
+            ["ATTEMPT", "TASK_DIR", "TASK_ID", "TASK_MARK"].map(|name| format!("LEASEHOLD_{name}"));
         let ours = ours.each_ref().map(String::as_str);
         let rest = ["LIONAGI_INVOCATION_ID", "OF_THE_WORKER", "OWN", "PATH", "PYTHONUNBUFFERED"];
         assert_eq!(names, [&["LC_ALL"], &ours[..], &rest].concat());

@@ -12,7 +12,7 @@ from typing import Any
 from lionagi.state.db import StateDB
 
 from .._queue import ENDED
-from . import PREFIX, Json, compat
+from . import PREFIX, Json, stored_text
 
 ACTOR = "leasehold"
 # The kinds of evidence that mark Studio's rows.
@@ -46,7 +46,7 @@ def has_warning(evidence: str | None, summary: str) -> bool:
     for piece in pieces if isinstance(pieces, list) else []:
         if isinstance(piece, dict) and (grounds := piece.get("leasehold_grounds")) is not None:
             return bool(grounds.get("attention") or grounds.get("changed_nothing"))
-    return compat.needs_attention(summary)
+    return stored_text.needs_attention(summary)
 
 
 @dataclass(frozen=True)
@@ -263,7 +263,7 @@ def _has_mark(row: Json, mark: str) -> bool:
     stored = row["status_evidence_refs"] or []
     evidence = json.loads(stored) if isinstance(stored, str) else stored
     is_marked = any(piece.get("kind") == mark for piece in evidence)
-    return is_marked or compat.mark_of(row["status_reason_summary"] or "") == mark
+    return is_marked or stored_text.mark_of(row["status_reason_summary"] or "") == mark
 
 
 def _is_claim(entry: Json) -> bool:

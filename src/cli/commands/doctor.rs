@@ -1,7 +1,6 @@
 //! `leasehold doctor`: checks, each with what to do.
 
 mod client;
-mod compat;
 mod finding;
 mod machine;
 mod paths;
@@ -51,12 +50,10 @@ impl Doctor {
         command: &Command,
     ) -> Result<ExitCode, Failure> {
         let findings = self.findings(store, command).await;
-        match self.json {
-            true => {
-                let earlier = compat::earlier_checks(&findings, store, &self.state);
-                out::print(&text::json_array(&[findings.clone(), earlier].concat())?)?;
-            }
-            false => out::print(&findings.iter().map(line).collect::<String>())?,
+        if self.json {
+            out::print(&text::json_array(&findings)?)?;
+        } else {
+            out::print(&findings.iter().map(line).collect::<String>())?;
         }
         let is_bad = findings.iter().any(|finding| finding.state == PROBLEM);
         Ok(if is_bad { ExitCode::FAILURE } else { ExitCode::SUCCESS })

@@ -7,7 +7,6 @@ use leasehold::internal::domain::event::EventId;
 use leasehold::internal::store::Event;
 
 use crate::cli::args::store::StoreOption;
-use crate::cli::output::compat::with_both_names;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::{out, text};
 use crate::cli::watch::Watch;
@@ -66,7 +65,7 @@ impl Events {
         if !self.follow {
             let events = queue.events(after, self.limit.unwrap_or(100)).await?;
             return match self.json {
-                true => out::print(&text::json_array(&with_both_names(&events))?),
+                true => out::print(&text::json_array(&events)?),
                 false => out::print(&events.iter().map(line).collect::<String>()),
             };
         }
@@ -90,10 +89,7 @@ impl Events {
             left =
                 left.map(|left| left.saturating_sub(u32::try_from(events.len()).unwrap_or(left)));
             let lines: Vec<String> = match self.json {
-                true => with_both_names(&events)
-                    .iter()
-                    .map(text::json_object)
-                    .collect::<Result<_, _>>()?,
+                true => events.iter().map(text::json_object).collect::<Result<_, _>>()?,
                 false => events.iter().map(line).collect(),
             };
             if out::copy(lines.concat().as_bytes())? {

@@ -67,13 +67,7 @@ pub(crate) struct Prune {
     #[arg(long)]
     keep_failed: bool,
     /// What happens to the history of these tasks; drop needs --older-than
-    #[arg(
-        long,
-        alias = "facts",
-        value_name = "FATE",
-        default_value = "keep",
-        requires_if("drop", "older_than")
-    )]
+    #[arg(long, value_name = "FATE", default_value = "keep", requires_if("drop", "older_than"))]
     history: Fate,
     /// The file for --history archive: one JSON object per line
     ///

@@ -15,7 +15,6 @@ use leasehold::internal::process::{BootTime, LockTable};
 use serde::Serialize;
 
 use crate::cli::args::store::{StateOption, StoreOption};
-use crate::cli::output::compat::with_both_names;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Column};
@@ -118,7 +117,7 @@ impl Runs {
             row.short = row.task_id.chars().take(length).collect();
         }
         out::print(&match self.json {
-            true => text::json_array(&with_both_names(&rows))?,
+            true => text::json_array(&rows)?,
             false => text::table(&rows, COLUMNS),
         })
     }

@@ -9,7 +9,6 @@ use serde::Serialize;
 
 use crate::cli::args::store::StoreOption;
 use crate::cli::args::tasks;
-use crate::cli::output::compat::with_both_names;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 use crate::cli::output::text::{self, Column};
@@ -61,7 +60,7 @@ impl Steps {
         };
         let rows: Vec<Row> = progress.plan.into_iter().enumerate().map(row).collect();
         out::print(&match self.json {
-            true => text::json_array(&with_both_names(&rows))?,
+            true => text::json_array(&rows)?,
             false => text::table(&rows, COLUMNS),
         })
     }

@@ -6,7 +6,7 @@ use std::path::Path;
 use clap::Subcommand;
 use leasehold::client::HistoryFate;
 use leasehold::internal::QueueExt;
-use leasehold::internal::agents::{AGENTS, Agent, Cause, Summary};
+use leasehold::internal::agents::{AGENTS, Agent, Cause};
 use leasehold::internal::domain::agent_options::{DEFAULT_BACKOFF, DEFAULT_MAX_FAILURES};
 use leasehold::internal::domain::allow::AllowList;
 use leasehold::internal::domain::pruning::Pruning;
@@ -58,8 +58,6 @@ enum Verb {
     Keys,
     /// Probe the closed accounts for which the runs on standard input are waiting
     Probe,
-    /// Print the tools that were denied in the agent events on standard input. Runs of earlier releases call this
-    Denied,
     /// Remove old tasks as `leasehold prune` does, and print their number
     Prune {
         /// How long ago they must have ended, in seconds
@@ -117,10 +115,6 @@ impl StudioBridge {
                 let invocations: Vec<&str> = invocations.lines().collect();
                 probe_accounts_of_runs(&store.write(Config::default())?, &invocations).await?;
                 json!({})
-            }
-            Verb::Denied => {
-                let events = std::io::read_to_string(std::io::stdin())?;
-                json!({ "tools": Summary::of(None, &events, "").denied() })
             }
             &Verb::Prune { older_than } => {
                 let pruning = Pruning { older_than, statuses: Vec::new(), keep_failed: false };

@@ -7,7 +7,6 @@ use leasehold::internal::domain::words::plural;
 use serde_json::{Value, json};
 
 use crate::cli::args::store::StoreOption;
-use crate::cli::output::compat::BothNames;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::tracker::Tracker;
 use crate::cli::output::{out, text};
@@ -41,7 +40,7 @@ impl Verify {
                 "notifications": found.notifications,
                 "faults": faults,
             });
-            out::print(&text::json_object(&BothNames(all))?)?;
+            out::print(&text::json_object(&all)?)?;
         } else {
             let lines: String = found
                 .faults

@@ -21,7 +21,7 @@ use crate::cli::args::store::{StateOption, StoreOption};
 use crate::cli::args::tasks;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::work::name_for;
-use crate::cli::output::{batch, compat, out, text};
+use crate::cli::output::{batch, out, text};
 use crate::view::harmless::harmless;
 use crate::view::merges;
 use crate::view::outputs::{activity, attempt_dir};
@@ -80,16 +80,16 @@ impl Why {
     pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
         if self.what_if {
             let found = self.what_if(store).await?;
-            return if self.json { print_json(found) } else { print(&self.supposition(&found)) };
+            return if self.json { print_json(&found) } else { print(&self.supposition(&found)) };
         }
         let queue = abridged(&store.read_with(self.locks.if_usable(&self.state))?);
         match tasks::lookup(&queue, self.task.kind()).await? {
-            Found::Task(run) if self.json => print_json(self.checks_of_task(&queue, &run).await?),
+            Found::Task(run) if self.json => print_json(&self.checks_of_task(&queue, &run).await?),
             Found::Task(run) => print(&self.answer(&queue, &run).await?),
             Found::Batch(mut batch) => {
                 let pieces = queue.tally_work(&mut batch).await?;
                 if self.json {
-                    print_json(self.checks_of_batch(&queue, &batch).await?)
+                    print_json(&self.checks_of_batch(&queue, &batch).await?)
                 } else {
                     print(&self.answer_for_batch(&queue, &batch, &pieces).await?)
                 }
@@ -196,8 +196,8 @@ impl Why {
     }
 }
 
-fn print_json(found: Vec<Finding>) -> Result<(), Failure> {
-    out::print(&text::json_array(&compat::why_checks(found))?)
+fn print_json(found: &[Finding]) -> Result<(), Failure> {
+    out::print(&text::json_array(found)?)
 }
 
 fn print(lines: &[String]) -> Result<(), Failure> {

@@ -10,7 +10,6 @@ use clap::ValueEnum;
 use rustix::fs::{FileType, fstat};
 use tracing_subscriber::EnvFilter;
 
-use super::compat;
 use super::failure::Failure;
 use crate::view::harmless::{harmless, harmless_json};
 
@@ -116,7 +115,7 @@ pub(crate) fn leave_pipe() -> bool {
 impl LogOptions {
     /// From now on events are logged.
     pub(crate) fn start(&self) -> Result<(), Failure> {
-        let filter = format!("{QUIET},{}", compat::log_filter(&self.log));
+        let filter = format!("{QUIET},{}", self.log);
         let filter = EnvFilter::try_new(filter).map_err(|error| {
             Failure::WrongWord(format!(
                 "--log {:?} is not a log level or filter: {error}",
@@ -124,13 +123,10 @@ impl LogOptions {
             ))
         })?;
         let logs = tracing_subscriber::fmt().with_env_filter(filter).with_ansi(false);
-        let line = |escaped| move || Line { event: Vec::new(), escaped };
+        let line = |escaped: fn(&str) -> String| move || Line { event: Vec::new(), escaped };
         match self.log_format {
             Format::Text => logs.with_target(false).with_writer(line(harmless)).init(),
-            Format::Json => logs
-                .json()
-                .with_writer(line(|event| harmless_json(&compat::log_line(event))))
-                .init(),
+            Format::Json => logs.json().with_writer(line(harmless_json)).init(),
         }
         Ok(())
     }

@@ -2,7 +2,6 @@
 
 pub(crate) mod base;
 pub(crate) mod batch;
-pub(crate) mod compat;
 pub(crate) mod cost;
 pub(crate) mod dry_run;
 pub(crate) mod failure;

@@ -25,13 +25,12 @@ pub(crate) use needs_you::{Occasion, StuckWork, work_needs_you};
 pub use receiver::{DEFAULT_RECEIVER, DefaultReceiver, NotifyOn, ReceiverRefusal};
 pub use signature::{KeyRefusal, SigningKey};
 
-use crate::domain::compat::with_both_ids;
 use crate::domain::tasks::reason::ReasonCode;
 use crate::domain::text::json;
 
-/// The `type` in the JSON about an ended task, and the `kind` of the rows in the outbox that every release can send.
+/// The `type` in the JSON about an ended task, and the `kind` of its row in the outbox.
 pub const KIND: &str = "leasehold.task_ended";
-/// The `kind` of our other rows, which earlier releases ignore: those in a service's format, and those for the default receiver.
+/// The `kind` of our other rows: those in a service's format, and those for the default receiver.
 pub(crate) const MESSAGE: &str = "leasehold.message";
 /// Rows of other kinds belong to lionagi.
 pub(crate) const KINDS: [&str; 2] = [KIND, MESSAGE];
@@ -100,7 +99,7 @@ impl Notify {
         }
     }
 
-    /// Whether the URL begins with a format, which earlier releases refuse.
+    /// Whether the URL begins with a format.
     pub(crate) fn names_format(&self) -> bool {
         Format::split(&self.to).0.is_some()
     }
@@ -142,7 +141,7 @@ pub struct EndedTask<'a> {
     pub ended_at: f64,
 }
 
-/// The fields that the JSON about an ended task has in every release. `event` stays the same when the notification is sent again, so receivers can
+/// The fields that the JSON about an ended task always has. `event` stays the same when the notification is sent again, so receivers can
 /// recognize duplicates.
 ///
 /// ```
@@ -157,7 +156,7 @@ pub struct EndedTask<'a> {
 ///         r#"{"type": "leasehold.task_ended", "event": "e1", "timestamp": "2023-11-14T22:13:21.500Z", "#,
 ///         r#""data": {"task_id": "r1", "kind": "command", "status": "failed", "#,
 ///         r#""reason_code": "run.failed.exit_nonzero", "exit_code": 7, "attempts": 1, "#,
-///         r#""created_at": 1700000000.25, "ended_at": 1700000001.5, "run_id": "r1"}}"#,
+///         r#""created_at": 1700000000.25, "ended_at": 1700000001.5}}"#,
 ///     )
 /// );
 /// ```
@@ -170,7 +169,7 @@ pub fn payload(event: &str, task: &EndedTask<'_>) -> String {
         timestamp: String,
         data: &'a EndedTask<'a>,
     }
-    with_both_ids(json::dumps(&Payload { r#type: KIND, event, timestamp, data: task }))
+    json::dumps(&Payload { r#type: KIND, event, timestamp, data: task })
 }
 
 fn timestamp(at: f64) -> String {

@@ -18,7 +18,6 @@ use crate::guardian::protocol::files::{
     CGROUP, LOCK, Layout, LogStream, RECORD, RECORD_DRAFT, SOCKET, STOPPING, TOKEN, hex,
 };
 use crate::guardian::protocol::messages::Token;
-use crate::process::compat;
 use crate::process::os::created_at;
 use crate::process::os::lock_table::LockTable;
 use crate::process::{damage, disk, tag};
@@ -421,10 +420,7 @@ impl AttemptDir {
 
     /// The environment variables that identify the processes of the attempt.
     pub(crate) fn process_marks(&self) -> [(&'static str, String); 3] {
-        let [task_id, attempt, mark] = match self.is_format_1 {
-            true => [compat::RUN_ID, compat::EPOCH, compat::RUN_MARK],
-            false => tag::VARIABLES,
-        };
+        let [task_id, attempt, mark] = tag::VARIABLES;
         [
             (task_id, self.task_id().to_owned()),
             (attempt, self.attempt().to_string()),

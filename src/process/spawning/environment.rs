@@ -10,7 +10,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{compat, libpq};
+use super::libpq;
 
 /// Which variables of this process a task inherits.
 ///
@@ -107,8 +107,7 @@ pub(crate) fn connection_variables() -> impl Iterator<Item = (OsString, OsString
 /// let inherited = [("PATH", "/bin"), ("PGPASSWORD", "x")].map(|(k, v)| (k.into(), v.into()));
 /// let env = child_environment(inherited, &[], &identity);
 /// let names: Vec<_> = env.keys().collect();
-/// assert_eq!(names[..4], ["LEASEHOLD_ATTEMPT", "LEASEHOLD_EPOCH", "LEASEHOLD_RUN_ID", "LEASEHOLD_TASK_ID"]);
-/// assert_eq!(names[4..], ["LIONAGI_INVOCATION_ID", "PATH"]);
+/// assert_eq!(names, ["LEASEHOLD_ATTEMPT", "LEASEHOLD_TASK_ID", "LIONAGI_INVOCATION_ID", "PATH"]);
 /// ```
 pub fn child_environment(
     inherited: impl IntoIterator<Item = (OsString, OsString)>,
@@ -120,8 +119,6 @@ pub fn child_environment(
     env.extend(extra.iter().cloned());
     env.insert("LEASEHOLD_TASK_ID".into(), identity.task_id.clone().into());
     env.insert("LEASEHOLD_ATTEMPT".into(), identity.attempt.to_string().into());
-    env.insert(compat::RUN_ID.into(), identity.task_id.clone().into());
-    env.insert(compat::EPOCH.into(), identity.attempt.to_string().into());
     // Empty unless lionagi has a row for it: with an unknown id, `li` fails to store its session.
     let invocation = env.entry(INVOCATION_ID.into()).or_default();
     if !identity.invocation_id.is_empty() {
@@ -171,13 +168,7 @@ mod tests {
 
     fn names_kept(names: &[&str]) -> Vec<String> {
         let inherited = names.iter().map(|name| ((*name).into(), "x".into()));
-        let ours = [
-            "LEASEHOLD_TASK_ID",
-            compat::RUN_ID,
-            compat::EPOCH,
-            "LEASEHOLD_ATTEMPT",
-            "LIONAGI_INVOCATION_ID",
-        ];
+        let ours = ["LEASEHOLD_TASK_ID", "LEASEHOLD_ATTEMPT", "LIONAGI_INVOCATION_ID"];
         child_environment(inherited, &[], &identity())
             .into_keys()
             .filter_map(|name| name.into_string().ok())
@@ -228,8 +219,6 @@ mod tests {
             [
                 ("A", "extra"),
                 ("LEASEHOLD_ATTEMPT", "7"),
-                ("LEASEHOLD_EPOCH", "7"),
-                ("LEASEHOLD_RUN_ID", "run-1"),
                 ("LEASEHOLD_TASK_ID", "run-1"),
                 ("LIONAGI_INVOCATION_ID", "0123456789ab"),
                 ("PGHOST", "meant"),

@@ -11,7 +11,6 @@
 
 pub(crate) mod bounded;
 pub(super) mod command;
-pub(crate) mod compat;
 pub mod direct;
 pub(super) mod ending;
 pub(super) mod environment;

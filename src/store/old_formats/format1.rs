@@ -5,7 +5,7 @@
 use diesel::connection::SimpleConnection;
 
 pub(crate) use super::in_use::obstacle;
-use crate::domain::json;
+use crate::domain::json::{self, Value};
 use crate::domain::settings::TaskSettings;
 use crate::store::columns::JsonText;
 use crate::store::engine::AnyConn;
@@ -63,6 +63,19 @@ fn move_variables(conn: &mut AnyConn) -> QueryResult<()> {
             diesel::update(dsl::leasehold_tasks.find(task_id)).set(columns).execute(conn)?;
         }
     }
+}
+
+/// Renames `data.run_id` in the payload of a notification that this format stored. The conversion leaves payloads as they are.
+pub(crate) fn with_task_id(payload: String) -> String {
+    let Ok(Value::Object(mut fields)) = json::parse(&payload) else { return payload };
+    if let Some(Value::Object(data)) = fields.get_mut("data")
+        && !data.contains_key("task_id")
+        && let Some(id) = data.shift_remove("run_id")
+    {
+        data.insert("task_id".into(), id);
+        return json::dumps(&fields);
+    }
+    payload
 }
 
 /// The tables that had other names: today's name, and that of format 1.

@@ -4,7 +4,6 @@ use super::change::{DispatchChange, swap_dispatch};
 use super::new_notification::due_in;
 use super::tasks::history_of;
 use super::{Operation, Page, Position, fraction};
-use crate::domain::compat::with_both_ids;
 use crate::domain::dispatch::DispatchStatus;
 use crate::domain::ending::storable;
 use crate::domain::notification::{
@@ -16,6 +15,7 @@ use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Evidence, Query, query};
 use crate::store::fragments::{After, Condition};
 use crate::store::moment::Moment;
+use crate::store::old_formats::format1::with_task_id;
 use crate::store::prelude::*;
 use crate::store::rows::{HistoryEntry, Notification};
 use crate::store::schema::{dispatch_outbox, status_transitions};
@@ -247,7 +247,7 @@ impl Operation for TakeNotification {
         if !is_taken {
             return Ok(Taken::Settled(to));
         }
-        let (id, payload) = (self.id.clone(), with_both_ids(payload.0));
+        let (id, payload) = (self.id.clone(), with_task_id(payload.0));
         Ok(Taken::Won(NotificationToSend { id, deliver_to, payload, attempt, task_id }))
     }
 }
@@ -410,10 +410,10 @@ impl Operation for RetryNotification {
     }
 }
 
-/// `next_attempt_at` is stored shifted by [`LATER`], and an old payload has the id under one name only.
+/// `next_attempt_at` is stored shifted by [`LATER`], and a payload of format 1 lacks `task_id`.
 fn for_readers(mut notification: Notification) -> Notification {
     notification.next_attempt_at = moment(notification.next_attempt_at);
-    notification.payload.0 = with_both_ids(notification.payload.0);
+    notification.payload.0 = with_task_id(notification.payload.0);
     notification
 }
 

@@ -146,12 +146,12 @@ fn cgroups_of(worker: Option<u32>) -> String {
     worker.map(|pid| os::cgroups_of(pid.cast_signed())).unwrap_or_default()
 }
 
-pub(super) fn without(facility: &Facility) -> Trouble {
+fn without(facility: &Facility) -> Trouble {
     let trouble = if facility.is_needed { problem } else { warning };
     trouble(facility.without, facility.remedy)
 }
 
-pub(super) fn no_cgroup() -> Trouble {
+fn no_cgroup() -> Trouble {
     warning(
         "cannot create cgroups here, so a task may fork faster than it is killed",
         "set Delegate=yes in the systemd unit of the worker",

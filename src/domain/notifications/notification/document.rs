@@ -355,7 +355,7 @@ impl Message {
         let document: serde_json::Value = serde_json::from_str(document).unwrap_or_default();
         let data = &document["data"];
         let status = data["status"].as_str();
-        let id = data["task_id"].as_str().or(data["run_id"].as_str()).unwrap_or_default();
+        let id = data["task_id"].as_str().unwrap_or_default();
         let fallback =
             format!("{} {}", name_of(None, id), ended_in_words(status.unwrap_or_default()));
         let sentence = format!("{fallback}.");

@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn a_document_of_an_earlier_release_gets_a_text() {
-        let old = json!({"data": {"run_id": "bafca2ca-e59b", "status": "timed_out"}}).to_string();
+        let old = json!({"data": {"task_id": "bafca2ca-e59b", "status": "timed_out"}}).to_string();
         let post = Format::Ntfy.post("/t", &old);
         assert_eq!(post.body, "Task bafca2ca timed out.");
         assert_eq!(post.headers[2].1, "high");

@@ -37,9 +37,3 @@ pub(crate) fn mounts() -> io::Result<String> {
 pub fn own_cgroups() -> String {
     fs::read_to_string("/proc/self/cgroup").unwrap_or_default()
 }
-
-/// Whether programs such as sudo can give this process more privileges. Nothing if the kernel does not say.
-pub fn may_gain_privileges() -> Option<bool> {
-    let status = fs::read_to_string("/proc/self/status").ok()?;
-    status.lines().find_map(|line| line.strip_prefix("NoNewPrivs:")).map(|it| it.trim() == "0")
-}
