@@ -264,7 +264,7 @@ async fn watch_clock(state: &State) {
     loop {
         let has_tasks = !state.nothing_runs();
         if has_tasks && state.services.shares_a_server() {
-            // Earlier releases and lionagi do not announce a cancel or a requeue.
+            // lionagi does not announce a cancel or a requeue.
             state.services.due.lease_check.notify_one();
         }
         if (has_tasks || !state.services.shares_a_server())

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use leasehold::internal::environment::Variables;
-use leasehold::internal::os::{Environment, arguments_of, first_child_of, threads_of};
+use leasehold::internal::os::{Environment, arguments_of, first_child_of};
 use leasehold::internal::process::libpq;
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -93,9 +93,7 @@ pub(crate) fn is_of_systemd(worker: Pid) -> Result<bool, Failure> {
 /// The worker behind the process that takes the orders. Nothing while a supervisor has none.
 pub(crate) fn worker_of(process: Pid) -> Result<Option<i32>, Failure> {
     let pid = process.as_raw_nonzero().get();
-    // Workers of earlier releases have the option of today's supervisor, and threads.
-    let threads = threads_of(pid)?;
-    if threads > 1 || !words_of(process)?.iter().any(|word| word == BACKGROUND) {
+    if !words_of(process)?.iter().any(|word| word == BACKGROUND) {
         return Ok(Some(pid));
     }
     Ok(first_child_of(pid).unwrap_or(Some(pid)))

@@ -15,7 +15,7 @@ use crate::cli::args::store::StoreOption;
 use crate::cli::output::failure::Failure;
 use crate::cli::output::out;
 
-/// How `python/leasehold/_studio/worker.py` begins the arguments of its worker, also in earlier releases.
+/// How `python/leasehold/_studio/worker.py` begins the arguments of its worker.
 const ARGUMENTS: [&str; 3] = ["worker", "--child", "--allow-command=li"];
 /// Studio waits for up to 30 s before it starts the next worker.
 const PATIENCE: Duration = Duration::from_secs(60);

@@ -47,21 +47,6 @@ impl Queue {
         Ok(names.iter().filter_map(|name| Some(missing_host(name, &around)?.what)).collect())
     }
 
-    /// Returns a warning if a pause of this host does not stop its workers: it is unknown, or one of them is too old.
-    ///
-    /// # Errors
-    /// [`Error::Store`] when the store cannot be read.
-    pub async fn host_pause_warning(&self, name: &HostName) -> Result<Option<String>, Error> {
-        let old = self.live_workers().await?.into_iter().find(|worker| worker.ignores(name));
-        let old = old.map(|worker| {
-            format!(
-                "worker {} on host {name} is too old for this pause, and keeps starting tasks: upgrade it, or run `leasehold parallel 0` there",
-                worker.id
-            )
-        });
-        Ok(old.or(self.unknown_host(name).await?))
-    }
-
     /// Keeps the tasks that run or last ran on a host, and those that wait for it with `on_host`.
     ///
     /// # Errors

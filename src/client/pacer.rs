@@ -12,7 +12,7 @@ use crate::store::watch::{Change, Watch};
 /// So many polls follow the start and each announcement. A short wait then needs no connection for listening, and an event is
 /// found although an older transaction hides it for a moment.
 const POLLS: usize = 25;
-/// The longest time without a poll. Earlier releases and lionagi announce only new tasks.
+/// The longest time without a poll. lionagi announces only new tasks.
 const MAX_PAUSE: Duration = Duration::from_secs(5);
 
 /// Decides which polls of one reader are needed. On SQLite all are, since they cost little.

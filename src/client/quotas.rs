@@ -84,7 +84,7 @@ impl Queue {
         });
         let warnings = workers.into_iter().map(|worker| {
             let host = worker.host.unwrap_or(worker.id);
-            format!("a worker on {host} can exceed the bounds, because it is too old or has no guardians; run `leasehold restart` there")
+            format!("a worker on {host} can exceed the bounds, because it has no guardians; run `leasehold restart --supervision guardians` there")
         });
         Ok(warnings.collect())
     }

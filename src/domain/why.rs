@@ -392,20 +392,16 @@ impl Findings {
     fn lacking(&mut self, token: &str, around: &Surroundings) {
         let (what, short) = match token {
             AGENTS | WORKTREES => {
-                let what = "the running workers are too old for its options, or have no guardians: run `leasehold restart`";
-                (what.into(), "needs a newer worker, with guardians")
+                let what = "its options need a worker with guardians, and none is running: run `leasehold restart --supervision guardians`";
+                (what.into(), "needs a worker with guardians")
             }
-            FORMATS => {
-                let what = "the running workers are too old for the format of its notification: run `leasehold restart`";
-                (what.into(), "needs a newer worker")
-            }
-            BATCHES => {
-                let what = "the running workers are too old for batches: run `leasehold restart`";
-                (what.into(), "needs a newer worker")
+            BATCHES | FORMATS => {
+                let what = "no running worker supports its options: run `leasehold start`";
+                (what.into(), "no worker supports it")
             }
             SNAPSHOTS => {
-                let what = "the running workers are too old for its environment snapshot, or others can write to the store: run `leasehold restart`";
-                (what.into(), "needs a newer worker")
+                let what = "no running worker uses its environment snapshot, since others can write to the store: make the store private, and run `leasehold restart`";
+                (what.into(), "others can write to the store")
             }
             _ if let Some(option) = super::capability::option_of(token) => {
                 let or =

@@ -96,7 +96,10 @@ pub const ERROR_CODES: &[(&str, &str)] = &[
     ("store_too_new", "A later release has written the store."),
     ("store_two_libraries", "The process has two SQLite libraries."),
     ("store_unreachable", "The server does not answer, or rejects the login."),
-    ("store_upgrade_blocked", "A migration would break workers or tasks of an earlier release."),
+    (
+        "store_upgrade_blocked",
+        "A worker or a task of a release that is too old is still using the store.",
+    ),
     ("store_url", "The URL of the store is invalid."),
     ("store_wrong_log", "The database file and its write-ahead log do not belong together."),
     ("studio_resume", "The task resumed a session of lionagi Studio. Resume it there again."),

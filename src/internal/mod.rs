@@ -114,7 +114,7 @@ pub mod waits {
 pub mod os {
     pub use crate::process::os::procfs::{
         Environment, OWN_PROGRAM, STDIN_PATHS, arguments_of, cgroups_of, first_child_of,
-        own_cgroups, program_of, threads_of,
+        own_cgroups, program_of,
     };
     pub use crate::process::os::users::user_name;
     pub use crate::process::os::{

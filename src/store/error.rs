@@ -38,8 +38,8 @@ pub enum StoreError {
     /// The store was written by a later version.
     #[error("{store} is newer than this program: {why}; it was left untouched: upgrade leasehold")]
     TooNew { store: String, why: String },
-    /// The store needs a migration that would break workers or tasks of an earlier release.
-    #[error("cannot upgrade {store} yet: {why}")]
+    /// A worker or a task of a release that is too old is still using the store.
+    #[error("cannot write to {store}: {why}")]
     UpgradeBlocked { store: String, why: String },
     /// There is no store yet, and the database cannot store every character.
     #[error(

@@ -67,7 +67,7 @@ pub(crate) enum Verdict {
     Readable,
     /// The store comes from release c796925. Writers convert it, and readers use stand-ins.
     Format1,
-    /// The store cannot be converted now, since release c796925 is still using it.
+    /// The store cannot be written to now, since a program that is too old is still using it.
     InUse(String),
     /// The database belongs to another program.
     Foreign(String),

@@ -10,7 +10,7 @@ use super::engine::{AnyConn, LONGEST_WAIT, MultiBackend, TxError, lock_keys, wri
 use super::error::{is_busy, is_transaction_victim};
 use super::inspect::{Inspection, Verdict};
 use super::migrations::{self, CONTRACT};
-use super::old_formats::{format1, lock_out_old_releases};
+use super::old_formats::{format1, in_use, lock_out_old_releases};
 use super::prelude::*;
 use super::privileges;
 use super::restored::raise_event_offset;
@@ -60,14 +60,14 @@ pub(crate) fn with_migration_lock<T>(
 pub(crate) fn migrate(conn: &mut AnyConn) -> QueryResult<Verdict> {
     let inspection = Inspection::read(conn)?;
     let verdict = inspection.verdict();
+    if let Some(why) = in_use::obstacle(conn, &verdict)? {
+        return Ok(Verdict::InUse(why));
+    }
     let mut applied = inspection.migrations;
     let tables = privileges::tables(conn)?;
     match verdict {
         Verdict::Foreign(_) | Verdict::TooNew(_) | Verdict::InUse(_) => return Ok(verdict),
         Verdict::Format1 => {
-            if let Some(why) = format1::obstacle(conn)? {
-                return Ok(Verdict::InUse(why));
-            }
             format1::convert(conn)?;
             applied = format1::EQUIVALENT.map(str::to_owned).into();
         }

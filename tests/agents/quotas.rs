@@ -232,7 +232,7 @@ fn a_bound_that_cannot_hold_is_refused_or_warned_of() {
                 .place
                 .raw()
                 .run(r#"UPDATE workers SET advertised_capabilities = '["leasehold"]'"#);
-            testkit::polling::check(warning().contains("too old"), "no warning")
+            testkit::polling::check(warning().contains("no guardians"), "no warning")
         });
     });
 }

@@ -1,10 +1,9 @@
-//! A migration is atomic, and waits for the old release where it has to.
+//! A migration is atomic.
 
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 use std::time::Instant;
 
-use leasehold::internal::clock::{Clock, SystemClock};
 use testkit::places::{Db, Engine};
 
 use crate::releases::fixture::{FORMAT_1, FORMAT_2, Fixture, on_release, schema, texts};
@@ -78,41 +77,6 @@ fn simultaneous_writers_convert_once_while_a_reader_follows() {
         let last = lines.last().unwrap();
         assert!(ids.iter().all(|id| last.contains(id)), "{last}: {ids:?}");
         assert!(follower.wait().unwrap().success());
-    });
-}
-
-#[test]
-fn format_1_is_not_converted_under_a_connected_worker() {
-    on_release(FORMAT_1, |store| {
-        let mut worker = store.place.raw();
-        let now = SystemClock.now() + 1.0;
-        worker.run(&format!("UPDATE workers SET last_heartbeat_at = {now}"));
-        assert_refused(store, "stop all old workers");
-        match store.place.engine {
-            Engine::Sqlite => drop(worker),
-            // Other tests are connected to this database, so the heartbeat has to expire. One of lionagi does not count.
-            Engine::Postgres => worker.run(&format!(
-                "UPDATE workers SET last_heartbeat_at = 0; INSERT INTO workers (worker_id, last_heartbeat_at) VALUES ('lionagi', {now})"
-            )),
-        }
-        store.run(&SUBMIT);
-    });
-}
-
-#[test]
-fn format_1_is_not_converted_under_a_running_workflow_or_check() {
-    on_release(FORMAT_1, |store| {
-        let (mut raw, id) = (store.place.raw(), store.id("running"));
-        let expiry = SystemClock.now() + 300.0;
-        raw.run(&format!("UPDATE schedule_runs SET action_kind = 'workflow', lease_expires_at = {expiry} WHERE id = '{id}'"));
-        assert_refused(store, id);
-        raw.run(&format!(
-            r#"UPDATE schedule_runs SET action_kind = 'command' WHERE id = '{id}';
-               INSERT INTO leasehold_runs (run_id, settings) VALUES ('{id}', '{{"contract": {{"no_leftovers": true}}}}')"#
-        ));
-        assert_refused(store, id);
-        raw.run(&format!("DELETE FROM leasehold_runs WHERE run_id = '{id}'"));
-        store.run(&SUBMIT);
     });
 }
 

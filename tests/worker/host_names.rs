@@ -8,7 +8,7 @@ use testkit::bench::{Bench, on_engines, on_sqlite};
 
 use crate::worker::support::{assert_says, done, now, typed};
 
-/// Stores the heartbeat of a worker on another host. Without capabilities, it is of an earlier release.
+/// Stores the heartbeat of a worker on another host.
 fn report_worker(bench: &Bench, id: &str, host: &str, capabilities: &[&str]) {
     let heartbeat = Heartbeat {
         worker_id: id.into(),
@@ -68,8 +68,6 @@ fn a_host_without_a_worker_gets_a_warning_and_a_list_is_refused() {
         ] {
             assert_says(bench, line, 0, unknown);
         }
-        assert_says(bench, "lh add --host gpu1 'exit 0'", 0, "on host gpu1 is too old for --host");
-        assert_says(bench, "lh pause --host gpu1", 0, "too old for this pause");
         bench.place.raw().run("UPDATE leasehold_workers SET left_at = 1");
         assert_says(bench, "lh add --host gpu1 'exit 0'", 0, "no worker is running on host gpu1");
         for line in ["lh add --host a,b 'exit 0'", "lh list --host a,b", "lh pause --host a,b"] {

@@ -350,19 +350,6 @@ fn a_reply_resolves_a_conflict_with_unpushed_commits() {
 }
 
 #[test]
-fn a_reply_on_a_worker_of_an_earlier_release_needs_no_new_capability() {
-    on_laptop(|repo| {
-        let server = repo.server("server", &[]);
-        let allow = ["--allow-command", "claude"];
-        repo.run(&[&["agent", "claude", "-n", "fix", "touch new", "--wait"], &allow[..]].concat());
-        server.kill();
-        repo.bench.place.raw().run("UPDATE workers SET advertised_capabilities = '[]'");
-        let id = repo.run(&[&["reply", "fix", "true"], &allow[..]].concat());
-        assert!(!repo.bench.run(&id).required_capabilities.unwrap().0.contains("base_tip"));
-    });
-}
-
-#[test]
 fn a_remote_matches_through_an_ssh_alias_or_a_rewritten_url() {
     on_laptop(|repo| {
         let real = "git@git.example:team/shop.git";

@@ -113,7 +113,7 @@ pub(super) async fn look(
     };
     let stored = services.read(|| find_settings(task.id.clone())).await;
     let settings = stored.and_then(|stored| stored.settings.ok()).unwrap_or_default();
-    // Workers of earlier releases, and those without guardians, record no format.
+    // Workers without guardians record no format.
     let adapters = &services.config.launch.adapters;
     seen.agent = seen
         .agent

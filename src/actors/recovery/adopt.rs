@@ -14,7 +14,6 @@ use futures_util::future::join_all;
 use tracing::{Instrument, debug, error, info, warn};
 
 use super::abandoned::{Found, attempt_of, clean, find_attempts, kill_if_cancelled, look};
-use super::compat;
 use crate::actors::executor::outcome::{exception, finish_of, outcome_of_end};
 use crate::actors::executor::{finish_without_executor, start_adopted};
 use crate::actors::services::Services;
@@ -30,7 +29,7 @@ use crate::guardian::{AttemptDir, Guardian};
 use crate::off_thread::off_thread;
 use crate::process::BootTime;
 use crate::process::slot::Slot;
-use crate::store::ops::{Adopt, AttemptEnd, Loss, Outcome, running_of, see_task};
+use crate::store::ops::{Adopt, AttemptEnd, Loss, Outcome, find_settings, running_of, see_task};
 use crate::store::{Lane, Query};
 
 /// The first and the longest pause between two looks at a task that cannot be adopted yet.
@@ -88,10 +87,7 @@ pub(crate) fn adopt_slot(state: &Rc<State>, slot: Slot) {
 
 async fn adopt(state: &Rc<State>, slot: PathBuf, dir: AttemptDir) {
     let attempt = attempt_of(&dir);
-    let mut adopted = settle(state, &slot, &dir, &attempt).await;
-    if let Some((guardian, _)) = &mut adopted {
-        compat::restore_grace(&state.services, &dir, guardian).await;
-    }
+    let adopted = settle(state, &slot, &dir, &attempt).await;
     state.adopting.borrow_mut().remove(&attempt);
     match adopted {
         Some((guardian, requested)) => {
@@ -150,8 +146,7 @@ async fn settle(
             }
             (Step::WriteEnd { owner }, Found::Ended(record)) => {
                 let end = task_end(&record);
-                let outcome =
-                    compat::unless_unchecked(services, dir, outcome_of_end(&end, max)).await;
+                let outcome = unless_unchecked(services, dir, outcome_of_end(&end, max)).await;
                 let end = Some(AttemptEnd::from(&end));
                 if finish_of(services, owner, attempt, outcome, end).await.is_some() {
                     break;
@@ -225,6 +220,19 @@ async fn settle(
         warn!(%error, "cannot archive the directory of a task");
     }
     None
+}
+
+/// An exit record of format 1 does not include the checks, which the worker ran afterwards. So its exit code 0 is no success.
+async fn unless_unchecked(services: &Services, dir: &AttemptDir, outcome: Outcome) -> Outcome {
+    if dir.is_format_1()
+        && matches!(&outcome, Outcome::Ended(ending) if ending.exit_code == 0)
+        && let Some(stored) = services.read(|| find_settings(dir.task_id().to_owned())).await
+        && stored.settings.is_ok_and(|settings| settings.contract.is_some())
+    {
+        let why = "its worker was upgraded before it ran the checks";
+        return Outcome::Requeued(Reason::new(ReasonCode::SHUTDOWN, why));
+    }
+    outcome
 }
 
 /// Requeues tasks that dead workers claimed and never started: they are running and have no directory. `known` are the

@@ -16,6 +16,5 @@
 
 mod abandoned;
 pub(super) mod adopt;
-mod compat;
 pub(crate) mod orphans;
 pub(super) mod ownerless;

@@ -138,7 +138,7 @@ impl Pause {
         };
         out::print(&(harmless(&answer) + "\n"))?;
         if let Scope::Host(name) = &scope {
-            match queue.host_pause_warning(name).await? {
+            match queue.unknown_host(name).await? {
                 Some(warning) => failure::warn(&warning),
                 None if out::is_terminal() => failure::say(&format!(
                     "running tasks continue: see `leasehold list --host {name} --status running`"

@@ -50,7 +50,7 @@ pub(crate) struct CheckoutState {
     /// The digests of the project files that the user has approved.
     pub approved: Vec<String>,
     pub has_uncommitted: bool,
-    /// Which files those are. Absent if they are too many, or the laptop has an earlier version.
+    /// Which files those are. Absent if they are too many.
     pub uncommitted: Option<Uncommitted>,
 }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 pub(crate) const PROTOCOL: u32 = 1;
-/// Counts the additions to the protocol. From 1 on, a box answers [`Hello::Find`], and is never silent for more than 2 s.
+/// Counts the additions to the protocol. Version 0.11.0 has revision 1, and nothing older is supported.
 pub(crate) const REVISION: u32 = 1;
 /// The argument that makes this program the box's end of a link. The beginning of its input may follow, in Base64.
 pub(crate) const RELAY: &str = "--relay";
@@ -65,6 +65,13 @@ pub(crate) struct Greeting {
     pub has_session: bool,
 }
 
+impl Greeting {
+    /// Whether the box is older than version 0.11.0, or speaks an earlier protocol.
+    pub(crate) fn is_too_old(&self) -> bool {
+        self.protocol < PROTOCOL || self.revision == 0
+    }
+}
+
 /// The command to run. It opens the first channel, which then carries [`Order`]s and [`Progress`].
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -76,8 +83,8 @@ pub(crate) struct Request {
     pub subdirectory: String,
     /// The checkouts of the laptop's other clones, if the command covers them too.
     pub other_checkouts: Vec<String>,
-    /// The ids of the clones that have adopted their checkouts, by the names of those.
-    pub adopters: BTreeMap<String, String>,
+    /// The ids of the clones that have adopted their checkouts, by the names of those. See [`Request::is_too_old`].
+    pub adopters: Option<BTreeMap<String, String>>,
     /// Which of standard input, output and error are terminals.
     pub terminals: [bool; 3],
     /// Whether standard output and error lead to the same place, where their order matters.
@@ -96,6 +103,11 @@ pub(crate) struct Request {
 }
 
 impl Request {
+    /// Whether the laptop is older than version 0.11.0. A laptop sends no version, but from that one on it always sends `adopters`.
+    pub(crate) fn is_too_old(&self) -> bool {
+        self.adopters.is_none()
+    }
+
     /// Whether standard error travels together with standard output.
     pub(crate) fn has_one_output(&self) -> bool {
         self.is_joined || self.terminals[1] && self.terminals[2]
@@ -270,4 +282,24 @@ pub(crate) fn random_id() -> io::Result<String> {
 
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn a_box_or_a_laptop_older_than_0_11_is_recognized() {
+        let mut greeting = json!({"protocol": 1, "version": "0.10.0", "has_session": true});
+        assert!(from_value::<Greeting>(greeting.clone()).unwrap().is_too_old());
+        greeting["revision"] = 1.into();
+        assert!(!from_value::<Greeting>(greeting).unwrap().is_too_old());
+
+        let mut request = json!({"arguments": ["list"]});
+        assert!(from_value::<Request>(request.clone()).unwrap().is_too_old());
+        request["adopters"] = json!({});
+        assert!(!from_value::<Request>(request).unwrap().is_too_old());
+    }
 }

@@ -18,8 +18,8 @@ pub(crate) use channel::{Channel, Talk, is_from_other_side, pass, read_message, 
 const MAX_FRAME: usize = 32 << 10;
 /// How much of a channel may be unread. This bounds the memory, and keeps a slow reader from blocking other channels.
 const WINDOW: usize = 1 << 20;
-/// How often an idle side sends a frame, so that the other can tell it from one that has gone. Boxes of revision 0 use the first.
-pub(crate) const SLOW_HEARTBEAT: Duration = Duration::from_secs(30);
+/// How often an idle side sends a frame, so that the other can tell it from one that has gone. A laptop uses the first, a box the second.
+const SLOW_HEARTBEAT: Duration = Duration::from_secs(30);
 pub(crate) const QUICK_HEARTBEAT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -148,7 +148,7 @@ pub(crate) struct LeftBehind {
     /// The box.
     pub host: String,
     pub has_uncommitted: bool,
-    /// Which files those are. Absent if they are too many, or the laptop has an earlier version.
+    /// Which files those are. Absent if they are too many.
     pub uncommitted: Option<Uncommitted>,
     /// The paths in the task's command that exist on the laptop.
     pub paths: Vec<String>,

@@ -73,10 +73,9 @@ impl Queue {
                 (_, None) => {
                     ("extended without its worker".into(), "run `leasehold start`, and try again")
                 }
-                (_, Some(owner)) if !owner.capabilities.contains(EXTENDS) => (
-                    "extended by its worker".into(),
-                    "that needs guardians, and a task that this version has started",
-                ),
+                (_, Some(owner)) if !owner.capabilities.contains(EXTENDS) => {
+                    ("extended by its worker".into(), "that needs a worker with guardians")
+                }
                 _ => {
                     extended.tasks.push(one);
                     continue;

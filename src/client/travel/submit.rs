@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use crate::client::{NewTask, Queue};
 use crate::config::host_name;
-use crate::domain::capability::{OPTION_PREFIX, host_of_worker};
 use crate::domain::contract::command_line;
 use crate::domain::merge::base_branch;
 use crate::domain::remote::{Repositories, Source};
@@ -15,10 +14,8 @@ use crate::domain::worktree::{Origin, Worktree};
 use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
 use crate::process::file_system::network_name;
-use crate::store::ops::{
-    StoreBundle, StoredResult, host_reports, latest_worktree, list_workers, stored_results,
-};
-use crate::store::{Run, Worker};
+use crate::store::Run;
+use crate::store::ops::{StoreBundle, StoredResult, host_reports, latest_worktree, stored_results};
 use crate::worktree::{
     Repository, WorktreeError, branch_tip, find_origin, identity_of, left_behind, remote_named,
     source_of, unpushed,
@@ -143,7 +140,7 @@ impl Queue {
         let result = self.abridged().read(stored_results(Some(vec![first.into()]))).await?.pop();
         let origin = settings.worktree.as_ref().and_then(|tree| tree.origin.as_ref());
         let branch = base_branch(origin.map_or(&source.branch, |origin| &origin.name)).to_owned();
-        let tip = self.find_base_tip(result.as_ref().map(|it| &it.tree), source, &branch).await?;
+        let tip = self.find_base_tip(result.as_ref().map(|it| &it.tree), source, &branch).await;
         let result = result.filter(|it| it.tree.is_imported() && self.is_here(&it.tree));
         if let Some(StoredResult { tree, work, base_branch, is_discarded: false, .. }) = result {
             let (checkout, url) = (tree.repository.clone(), source.url.clone());
@@ -192,18 +189,10 @@ impl Queue {
         tree: Option<&Worktree>,
         source: &Source,
         branch: &str,
-    ) -> Result<Option<(String, String, String)>, Error> {
-        // A reply needs the host of its session, where a worker of an earlier release would leave it queued.
-        let mut workers = self.read(list_workers()).await?;
-        workers.retain(|it| tree.is_none_or(|tree| host_of_worker(&it.worker_id) == tree.host_id));
-        let token = format!("\"{OPTION_PREFIX}base_tip\"");
-        let is_able = |worker: &Worker| worker.advertised_capabilities.0.contains(&token);
-        let latest =
-            workers.iter().max_by(|a, b| a.last_heartbeat_at.total_cmp(&b.last_heartbeat_at));
-        let is_supported = match tree {
-            Some(tree) => tree.remote.is_some() && latest.is_none_or(is_able),
-            None => workers.iter().all(is_able),
-        };
+    ) -> Option<(String, String, String)> {
+        if tree.is_some_and(|tree| tree.remote.is_none()) {
+            return None;
+        }
         let imported = tree.filter(|it| it.is_imported() && self.is_here(it));
         let imported = imported.map(|tree| tree.repository.clone());
         let (source, branch) = (source.clone(), branch.to_owned());
@@ -217,7 +206,7 @@ impl Queue {
                 (branch_tip(&checkout, &branch)?, remote_named(&checkout, &source.url)?);
             Some((checkout, tip, remote))
         };
-        Ok(if is_supported { off_thread(find).await.ok().flatten() } else { None })
+        off_thread(find).await.ok().flatten()
     }
 
     async fn check_merge_of_reply(

@@ -36,21 +36,20 @@ pub const OURS: &str = "leasehold";
 /// The token alone permits nothing: see [`TaskSettings::permitted`](super::settings::TaskSettings::permitted).
 pub const PERMITTED: &str = "leasehold:permitted";
 
-/// The token of tasks with the options of a coding agent. Older workers lack it, and so do those without guardians, which keep
-/// no output.
+/// The token of tasks with the options of a coding agent. Workers without guardians lack it, since they keep no output.
 pub const AGENTS: &str = "leasehold:agents";
 
-/// The token of tasks with an environment snapshot. Older workers lack it, and so do those of a shared store.
+/// The token of tasks with an environment snapshot. Workers of a shared store lack it.
 pub const SNAPSHOTS: &str = "leasehold:env";
 
-/// The token of tasks with a git worktree. Older workers lack it, and so do those without guardians, which cannot tell when the
+/// The token of tasks with a git worktree. Workers without guardians lack it, since they cannot tell when the
 /// last process of a task has gone.
 pub const WORKTREES: &str = "leasehold:worktrees";
 
-/// The token of tasks whose receiver names a format, as in `ntfy+https://…`. Older workers lack it.
+/// The token of tasks whose receiver names a format, as in `ntfy+https://…`.
 pub const FORMATS: &str = "leasehold:formats";
 
-/// The token of the tasks of a batch. Older workers lack it. A trigger in `migrations/` searches for this text.
+/// The token of the tasks of a batch. A trigger in `migrations/` searches for this text.
 pub const BATCHES: &str = "leasehold:batches";
 
 /// The token of paused tasks. No worker advertises it, so those of every release and of lionagi leave them queued.
@@ -72,15 +71,15 @@ pub(crate) const REJECTED: &str = "leasehold:rejected";
 /// The token of the option `use_reserve`.
 pub(crate) const USE_RESERVE: &str = "leasehold:option:use_reserve";
 
-/// The token of `isolate = "strict"`. Older workers have that of the option, but cannot read this value.
+/// The token of `isolate = "strict"`.
 pub(crate) const STRICT: &str = "leasehold:option:isolate=strict";
 
-/// The token of workers whose allow-list has paths. Older workers lack it.
+/// The token of workers whose allow-list has paths.
 ///
 /// A task has a token for each of its [`paths`] instead, which such a worker serves if it allows the path.
 pub const PATHS: &str = "leasehold:paths";
 
-/// The token of workers that obey and measure the quotas of limits. Older workers lack it, and so do those without guardians.
+/// The token of workers that obey and measure the quotas of limits. Workers without guardians lack it.
 pub(crate) const QUOTAS: &str = "leasehold:quotas";
 
 /// The token of workers that extend the timeout of a running task after an edit. No task requires it.
@@ -94,7 +93,7 @@ pub(crate) fn host_token(host: &str) -> String {
     format!("leasehold:host:{host}")
 }
 
-/// The token of runs that Studio has recorded on this host. Older workers lack it, and so do those without guardians.
+/// The token of runs that Studio has recorded on this host. Workers without guardians lack it.
 pub(crate) fn studio_token(host: &str) -> String {
     format!("leasehold:studio:{host}")
 }
@@ -223,7 +222,7 @@ impl CapabilityClasses {
         let is_served = |token| {
             advertised.contains(token)
                 || resources::is_within(token, advertised)
-                // The token of the option keeps such a task from older workers.
+                // The token of the option keeps such a task from workers that do not stagger.
                 || stagger::of_token(token).is_some()
         };
         self.matching_tokens(required).into_iter().all(is_served)

@@ -1,7 +1,6 @@
 //! The only reader of our own English: the rows of earlier releases and of lionagi, which have no typed [`Grounds`].
 //!
-//! Earlier releases also decide from what this one stores. The constants and functions that write such text are formats, so
-//! their words never change.
+//! What this file writes is read again, here or by an index of the store. Those texts are formats, so their words never change.
 
 use crate::domain::tasks::grounds::{CommandEnd, Grounds, StartFault, Unmet};
 

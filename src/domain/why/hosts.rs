@@ -7,8 +7,7 @@ use crate::domain::scheduling::pause::{Pause, Scope};
 
 /// Explains why no live worker claims the tasks for this host, if that is so.
 pub(crate) fn missing_host(name: &HostName, around: &Surroundings) -> Option<Finding> {
-    let live = || around.workers.iter().filter(|worker| worker.is_live(around));
-    if live().any(|worker| worker.is_on(name)) {
+    if around.workers.iter().any(|worker| worker.is_live(around) && worker.is_on(name)) {
         return None;
     }
     let host_of = |worker: &SeenWorker| Some((worker.id.clone(), worker.host.clone()?));
@@ -17,11 +16,6 @@ pub(crate) fn missing_host(name: &HostName, around: &Surroundings) -> Option<Fin
         let advice =
             "Start a worker there, or change the host with `leasehold edit TASK --host NAME`";
         (format!("{unknown}. {advice}"), format!("unknown host {name}"))
-    } else if live().any(|worker| worker.ignores(name)) {
-        let what = format!(
-            "the worker on host {name} is too old for --host: upgrade it, and run `leasehold restart` there"
-        );
-        (what, format!("needs a newer worker on {name}"))
     } else {
         let what = format!("no worker is running on host {name}: run `leasehold start` there");
         (what, format!("no worker on {name}"))
@@ -32,11 +26,6 @@ pub(crate) fn missing_host(name: &HostName, around: &Surroundings) -> Option<Fin
 impl SeenWorker {
     fn is_on(&self, name: &HostName) -> bool {
         self.capabilities.contains(&name.token())
-    }
-
-    /// Whether it runs on this host, but its release does not know the names of hosts.
-    pub(crate) fn ignores(&self, name: &HostName) -> bool {
-        self.host.as_ref().is_some_and(|host| name.matches(host)) && !self.is_on(name)
     }
 
     /// Whether one of these pauses is that of its host.

@@ -16,13 +16,6 @@ impl Findings {
             let what = format!("the command {path:?} is allowed by {}", of_live(count));
             return self.say("command", what);
         }
-        if let Some(old) = live.iter().find(|worker| worker.allow_list().covers(path)) {
-            let what = format!(
-                "worker {} lists the command {path:?}, but is too old to run a path: upgrade it, and run `leasehold restart` there",
-                old.id
-            );
-            return self.block("command", what, "needs a newer worker");
-        }
         let cause = match live.iter().any(|worker| worker.allow_list().refuses(path)) {
             true => ", since a link leads it out of the allowed paths",
             false => "",

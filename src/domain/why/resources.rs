@@ -13,7 +13,7 @@ pub const SIZE: &str = "size";
 pub(crate) fn too_large(resource: Resource, needed: u64, most: u64) -> String {
     let needs = resource.in_words(needed);
     match most {
-        0 => format!("{needs}, which the workers are too old to reserve: run `leasehold restart`"),
+        0 => format!("{needs}, which no running worker can reserve: see `leasehold workers`"),
         _ => format!(
             "{needs}, and the largest worker has {}; lower it with `leasehold edit TASK {}`, or give a worker more with `leasehold restart {}`",
             resource.in_words(most),

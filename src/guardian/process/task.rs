@@ -49,7 +49,7 @@ impl Plan {
                 no_new_privileges: terms.no_new_privileges,
                 busy_pauses: crate::process::spawn::busy_pauses(),
             },
-            // A worker that is older than this guardian sends neither.
+            // A runner sends none of these for its steps.
             cgroup: decoder.string().unwrap_or_default().into(),
             reuse: decoder.reuse().unwrap_or_default(),
             memory: decoder.string().map(CString::from).zip(decoder.number()),

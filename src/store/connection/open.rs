@@ -26,6 +26,7 @@ use crate::store::files::{
 };
 use crate::store::inspect::{Inspection, Verdict};
 use crate::store::migrate::{migrate, with_migration_lock};
+use crate::store::old_formats::in_use;
 use crate::store::ops::is_sound_sqlite;
 use crate::store::prelude::*;
 use crate::store::process;
@@ -82,6 +83,9 @@ pub(crate) fn open(
         let migrated = with_migration_lock(&mut conn, migrate);
         keep_temporary_data(&mut conn, "MEMORY").map_err(fault)?;
         check(migrated.map_err(|error| error.into_fault(shown, DOING))?, shown)?;
+    } else if let Some(why) = in_use::obstacle(&mut conn, &verdict).map_err(fault)? {
+        // Release 0.11.0 migrated stores under older workers.
+        return Err(StoreError::UpgradeBlocked { store: shown.into(), why });
     }
     Ok((conn, Verdict::Ready, pin))
 }

@@ -4,7 +4,6 @@
 
 use diesel::connection::SimpleConnection;
 
-pub(crate) use super::in_use::obstacle;
 use crate::domain::json::{self, Value};
 use crate::domain::settings::TaskSettings;
 use crate::store::columns::JsonText;

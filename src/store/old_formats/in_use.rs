@@ -1,115 +1,103 @@
-//! Detects whether release c796925 is still using a store.
-//!
-//! Its workers do not record that they stop, so a recent heartbeat proves nothing alone. A running worker also has a connection.
+//! Finds programs older than [`OLDEST`] that are still using a store. Nothing is written to such a store.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use diesel::dsl::sql;
-use diesel::sql_types::{Binary, Double, Nullable, Text};
+use diesel::sql_types::{Binary, Double, Text};
 
+use super::stand_ins;
 use crate::clock::{Clock, SystemClock};
-use crate::domain::kinds::WORKFLOW;
+use crate::domain::build::Build;
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
-use crate::domain::settings::TaskSettings;
 use crate::process::file_users::users_of;
 use crate::store::engine::AnyConn;
+use crate::store::erased::with_stand_ins;
+use crate::store::inspect::Verdict;
 use crate::store::prelude::*;
+use crate::store::schema::{leasehold_workers, workers};
 
-/// A process or session that has the database open.
-struct Client {
-    name: String,
-    /// Its start in Unix seconds, if that is visible to this user.
-    since: Option<f64>,
-    /// Whether it is recognizable as a worker. If not, it may still be a host with a worker inside.
-    is_worker: bool,
-}
+/// The oldest release whose workers may run beside this program.
+const OLDEST: &str = "0.11.0";
 
-/// Returns the reason why the store cannot be converted now, with the step to take.
-pub(crate) fn obstacle(conn: &mut AnyConn) -> QueryResult<Option<String>> {
+/// Returns the reason why a store in this state cannot be written to now, with the step to take.
+pub(crate) fn obstacle(conn: &mut AnyConn, verdict: &Verdict) -> QueryResult<Option<String>> {
+    let stand_ins = match verdict {
+        Verdict::Behind | Verdict::Readable | Verdict::Format1 => stand_ins::find(conn, false)?,
+        Verdict::Ready => None,
+        Verdict::Fresh | Verdict::InUse(_) | Verdict::Foreign(_) | Verdict::TooNew(_) => {
+            return Ok(None);
+        }
+    };
     let now = SystemClock.now();
-    match running_worker(conn, now)? {
-        None => unadoptable_task(conn, now),
-        found => Ok(found),
+    // A killed worker has not recorded its stop, so a heartbeat alone proves nothing. A live one is still connected.
+    for (host, heartbeat) in with_stand_ins(stand_ins, || older_workers(conn))? {
+        let left = (heartbeat + DEFAULT_HEARTBEAT_TTL - now).ceil();
+        let may_have_written = |age: &Option<f64>| age.is_none_or(|age| now - age <= heartbeat);
+        if left > 0.0 && connection_ages(conn)?.iter().any(may_have_written) {
+            let host = host.as_deref().unwrap_or("an unknown host");
+            return Ok(Some(format!(
+                "a worker older than {OLDEST} is running on {host}; run `leasehold stop` there, or end its process or service, \
+                 then try again (a killed worker counts for up to {left} s more)"
+            )));
+        }
     }
+    if *verdict == Verdict::Format1 { task_of_format_1(conn, now) } else { Ok(None) }
 }
 
-fn running_worker(conn: &mut AnyConn, now: f64) -> QueryResult<Option<String>> {
-    // Workers of lionagi have no adapters, and may keep running.
-    let latest =
-        "SELECT max(last_heartbeat_at) FROM workers JOIN leasehold_adapters USING (worker_id)";
-    let heartbeat: Option<f64> = sql::<Nullable<Double>>(latest).get_result(conn)?;
-    let Some(heartbeat) = heartbeat else { return Ok(None) };
-    let mut clients = clients(conn, now)?;
-    let left = (heartbeat + DEFAULT_HEARTBEAT_TTL - now).ceil();
-    // A client that started after the last heartbeat did not write it. A stalled worker counts even with a stale heartbeat.
-    clients.retain(|client| {
-        client.since.is_none_or(|since| since <= heartbeat) && (client.is_worker || left > 0.0)
-    });
-    let suspect = clients.into_iter().max_by_key(|client| client.is_worker);
-    Ok(suspect.map(|Client { name, is_worker, .. }| match is_worker {
-        true => format!("a worker of 0.1.0 is still running ({name}); stop all old workers, then try again"),
-        false => format!(
-            "a worker of 0.1.0 may still be running ({name} is connected); stop all old workers, then close that connection or wait {left} s"
-        ),
-    }))
+/// The host and the last heartbeat of each older worker that has not recorded its stop. Those of lionagi have no report.
+fn older_workers(conn: &mut AnyConn) -> QueryResult<Vec<(Option<String>, f64)>> {
+    use leasehold_workers::dsl;
+    let reports: Vec<(String, Option<String>, Option<String>)> = dsl::leasehold_workers
+        .select((dsl::worker_id, dsl::version, dsl::host))
+        .filter(dsl::left_at.is_null())
+        .load(conn)?;
+    let build = |version: String| Build { version, committed_at: None };
+    let mut older = Vec::new();
+    for (id, version, host) in reports {
+        if version.is_none_or(|version| build(version).is_older_than(&build(OLDEST.into()))) {
+            let heartbeat = workers::table.find(id).select(workers::last_heartbeat_at);
+            older.extend(heartbeat.first(conn).optional()?.map(|at: f64| (host, at)));
+        }
+    }
+    Ok(older)
 }
 
-/// Finds a running task that this release cannot adopt: the old workflow runner writes to the old tables, and the old worker ran
-/// the checks itself.
-fn unadoptable_task(conn: &mut AnyConn, now: f64) -> QueryResult<Option<String>> {
-    let running: Vec<(String, String, Option<String>, f64)> = sql::<(Text, Text, Nullable<Text>, Double)>(
-        "SELECT id, action_kind, CAST(settings AS TEXT), lease_expires_at FROM schedule_runs LEFT JOIN leasehold_runs ON run_id = id
+/// Finds a task whose guardian may be alive. Those of format 1 cannot be adopted, and each kills its task before the lease expires.
+fn task_of_format_1(conn: &mut AnyConn, now: f64) -> QueryResult<Option<String>> {
+    let latest: Option<(String, f64)> = sql::<(Text, Double)>(
+        "SELECT id, lease_expires_at FROM schedule_runs JOIN leasehold_adapters ON worker_id = leased_by
          WHERE status = 'running' AND lease_expires_at IS NOT NULL ORDER BY lease_expires_at DESC",
     )
-    .load(conn)?;
-    let has_checks =
-        |text: &str| TaskSettings::parse(text).is_ok_and(|settings| settings.contract.is_some());
-    let found = running.into_iter().find(|(_, kind, settings, expiry)| {
-        *expiry > now && (kind == WORKFLOW || settings.as_deref().is_some_and(has_checks))
-    });
-    Ok(found.map(|(id, _, _, expiry)| {
+    .get_result(conn)
+    .optional()?;
+    Ok(latest.filter(|(_, expiry)| *expiry > now).map(|(id, expiry)| {
         let left = (expiry - now).ceil();
         format!(
-            "the running task {id} has steps or checks, which only 0.1.0 can finish; let an old worker finish it, or wait {left} s for its lease to end"
+            "the task {id} may still be running under leasehold 0.1.0; let a worker of that version finish it, \
+             or wait {left} s for its lease to expire, after which it runs again"
         )
     }))
 }
 
-fn clients(conn: &mut AnyConn, now: f64) -> QueryResult<Vec<Client>> {
+/// For how many seconds each connection to the database has been open, if that is visible to this user.
+fn connection_ages(conn: &mut AnyConn) -> QueryResult<Vec<Option<f64>>> {
     match conn {
+        // This session is included, since a pooler may have lent it to a worker before.
         #[cfg(feature = "postgres")]
-        AnyConn::Postgres(c) => {
-            // Old workers poll the position of the WAL. This session is included, since a pooler may have lent it to one before.
-            let sessions: Vec<(String, Option<f64>, bool)> = sql::<(Text, Nullable<Double>, diesel::sql_types::Bool)>(
-                "SELECT 'PostgreSQL session ' || pid, extract(epoch FROM clock_timestamp() - backend_start)::float8,
-                   starts_with(query, 'SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn()')
-                 FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL AND application_name <> 'psql'",
-            )
-            .load(c)?;
-            let clients = sessions.into_iter().map(|(name, age, is_worker)| Client {
-                name,
-                since: age.map(|age| now - age),
-                is_worker,
-            });
-            Ok(clients.collect())
-        }
+        AnyConn::Postgres(c) => sql::<diesel::sql_types::Nullable<Double>>(
+            "SELECT extract(epoch FROM clock_timestamp() - backend_start)::float8
+             FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL AND application_name <> 'psql'",
+        )
+        .load(c),
         AnyConn::Sqlite(c) => {
             // SQLite holds a shared lock for as long as a connection in WAL mode is open.
             let file: Vec<u8> = sql::<Binary>(
                 "SELECT CAST(file AS BLOB) FROM pragma_database_list WHERE name = 'main'",
             )
             .get_result(c)?;
-            let clients =
-                users_of(Path::new(OsStr::from_bytes(&file))).into_iter().map(|user| Client {
-                    name: user
-                        .pid
-                        .map_or_else(|| "another process".into(), |pid| format!("process {pid}")),
-                    since: user.age.map(|age| now - age),
-                    is_worker: user.arguments.iter().any(|argument| argument == "worker"),
-                });
-            Ok(clients.collect())
+            Ok(users_of(Path::new(OsStr::from_bytes(&file))).iter().map(|user| user.age).collect())
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Opens stores of earlier formats.
 
 pub(super) mod format1;
-mod in_use;
+pub(super) mod in_use;
 pub(super) mod stand_ins;
 
 use diesel::connection::SimpleConnection;

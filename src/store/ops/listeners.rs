@@ -41,7 +41,7 @@ pub(crate) struct EventMark {
 }
 
 /// Notifies `channel`, unless this server no longer accepts writes. The mark reveals transitions that nobody has announced, such
-/// as those of lionagi and of earlier releases.
+/// as those of lionagi.
 #[cfg_attr(not(feature = "postgres"), expect(unused_variables, reason = "SQLite has no channels"))]
 pub(crate) fn probe(channel: String) -> impl Query<Output = Option<EventMark>> {
     query("check that notifications arrive", move |conn| match conn {

@@ -74,13 +74,7 @@ fn decide<'a>(
 pub(super) fn settle(host: &str, repository: &Repository, wish: Wish<'_>) -> Result<(), Failure> {
     let is_required = matches!(wish, Wish::Adopt | Wish::AdoptNamed(_));
     let projects = match connection::find_projects(host, history::landmarks(&repository.root)?) {
-        Ok(Some(projects)) => projects,
-        Ok(None) if is_required => {
-            return Err(Failure::Refused(format!(
-                "the leasehold on {host} is too old for --adopt: add --install to upgrade it"
-            )));
-        }
-        Ok(None) => return Ok(()),
+        Ok(projects) => projects,
         Err(error) => {
             let problem = format!("cannot look for this project on {host}: {error}");
             if is_required {

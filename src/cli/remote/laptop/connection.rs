@@ -17,7 +17,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use super::SLOW;
 use super::ssh::Ssh;
 use crate::cli::link::messages::{Greeting, Hello, MARK, PROTOCOL, Project, RELAY};
-use crate::cli::link::{Link, QUICK_HEARTBEAT, SLOW_HEARTBEAT, read_message, write_message};
+use crate::cli::link::{Link, QUICK_HEARTBEAT, read_message, write_message};
 use crate::cli::remote::IN_MULTIPLEXER;
 
 /// How late the box may be before the shared connection is tried.
@@ -52,7 +52,7 @@ pub(super) enum Problem {
     /// ssh has reached a server, but the login or the host key was refused.
     Refused(String),
     Missing,
-    /// The box's program does not know `--remote`, or speaks an earlier protocol.
+    /// The box's program does not know `--remote`, or is [too old](Greeting::is_too_old).
     Older,
     /// With the box's version.
     Newer(String),
@@ -190,20 +190,21 @@ impl Connection {
             }
         }
         let greeting: Greeting = read_message(&mut self.output).map_err(|_| self.problem())?;
-        match greeting.protocol.cmp(&PROTOCOL) {
-            std::cmp::Ordering::Less => Err(Problem::Older),
-            std::cmp::Ordering::Equal => Ok(greeting),
-            std::cmp::Ordering::Greater => Err(Problem::Newer(greeting.version)),
+        if greeting.protocol > PROTOCOL {
+            Err(Problem::Newer(greeting.version))
+        } else if greeting.is_too_old() {
+            Err(Problem::Older)
+        } else {
+            Ok(greeting)
         }
     }
 
     /// Ends the connection if the box stops sending its heartbeats.
-    pub fn watch_link(&self, link: &Link, greeting: &Greeting) -> Watch {
-        let heartbeat = if greeting.revision >= 1 { QUICK_HEARTBEAT } else { SLOW_HEARTBEAT };
+    pub fn watch_link(&self, link: &Link) -> Watch {
         let link = link.clone();
         let connected_at = Instant::now();
         let silence = move || link.silence().min(connected_at.elapsed());
-        self.watch(move || silence().saturating_sub(heartbeat), TOO_LATE)
+        self.watch(move || silence().saturating_sub(QUICK_HEARTBEAT), TOO_LATE)
     }
 
     /// `delay` says how late the box is.
@@ -247,16 +248,13 @@ pub(super) fn probe(host: &str) -> io::Result<Result<Greeting, Problem>> {
     ask(host, &Hello::Probe, Connection::greeting)
 }
 
-/// The projects on the box that have one of these commits. Nothing if the box is too old to tell.
-pub(super) fn find_projects(host: &str, commits: Vec<String>) -> io::Result<Option<Vec<Project>>> {
+/// The projects on the box that have one of these commits.
+pub(super) fn find_projects(host: &str, commits: Vec<String>) -> io::Result<Vec<Project>> {
     let unusable = |problem: Problem| io::Error::other(problem.in_words(host));
-    if probe(host)?.map_err(unusable)?.revision < 1 {
-        return Ok(None);
-    }
     let read = |connection: &mut Connection| {
         connection.greeting().map(|_| read_message::<Result<_, String>>(&mut connection.output))
     };
-    ask(host, &Hello::Find(commits), read)?.map_err(unusable)??.map(Some).map_err(io::Error::other)
+    ask(host, &Hello::Find(commits), read)?.map_err(unusable)??.map_err(io::Error::other)
 }
 
 /// Reads the answer to a hello that starts no session. If that takes long, it shows what ssh prints.

@@ -76,7 +76,7 @@ fn serve(
     report(News::Dialling(Pid::from_child(&connection.ssh)));
     connection.ssh.stdin.take().into_iter().for_each(|input| link.write_to(input));
     let served = connection.greeting().map(|greeting| {
-        let _watch = connection.watch_link(link, &greeting);
+        let _watch = connection.watch_link(link);
         report(News::Connected(greeting));
         link.read_from(&mut connection.output);
     });

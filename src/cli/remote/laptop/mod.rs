@@ -124,7 +124,7 @@ fn request(target: &Target, call: Call<'_>, clones: &[Linked], known: &[Linked])
         conduct: call.conduct(),
         checkout,
         other_checkouts: names.collect(),
-        adopters: clones.iter().filter_map(adopter).collect(),
+        adopters: Some(clones.iter().filter_map(adopter).collect()),
         subdirectory: repository.iter().map(|it| text(&it.subdirectory)).collect(),
         terminals: [stdin().is_terminal(), stdout().is_terminal(), stderr().is_terminal()],
         is_joined: place(rustix::stdio::stdout()) == place(rustix::stdio::stderr()),

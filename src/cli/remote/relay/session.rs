@@ -101,7 +101,12 @@ pub(super) fn run(id: String, link: Link, listener: UnixListener) -> io::Result<
     }));
     let obeying = Arc::clone(&session);
     spawn(move || obeying.obey(control));
-    if let Err(error) = session.carry_out() {
+    if session.request.is_too_old() {
+        let host = &session.request.laptop.host;
+        session.report(&Progress::Refused(format!(
+            "this leasehold is too old for the one on {host}: upgrade it on this machine"
+        )));
+    } else if let Err(error) = session.carry_out() {
         session.report(&Progress::Refused(session.in_words(&error)));
     }
     // The laptop may still lack the outcome. `abandon` ends this process.

@@ -123,11 +123,7 @@ impl WorkerGpus {
 impl Gpu {
     /// Its state in a few words, such as `free` or `task train`.
     pub fn holder(&self) -> String {
-        let mut pids: Vec<String> = self.processes.iter().map(ToString::to_string).collect();
-        if pids.is_empty() {
-            // Earlier releases report only the ids.
-            pids.extend(self.pids.iter().map(ToString::to_string));
-        }
+        let pids: Vec<String> = self.processes.iter().map(ToString::to_string).collect();
         match self.state {
             GpuState::Free | GpuState::Reserved if self.set_aside.is_some() => "set aside".into(),
             GpuState::Free => "free".into(),

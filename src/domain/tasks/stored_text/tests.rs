@@ -46,14 +46,6 @@ fn the_summaries_of_earlier_releases_are_read() {
     assert_eq!(read("task execution completed"), Grounds::default());
 }
 
-/// If this fails after a rewording, a worker of an earlier release would misjudge the check of a runner that it adopts.
-#[test]
-fn the_wording_of_a_failed_check_is_the_released_one() {
-    for (problem, unmet) in problems() {
-        assert_eq!(unmet.to_string(), problem);
-    }
-}
-
 #[test]
 fn stored_grounds_win_over_the_summary() {
     let reasons = ["it ran `a; b`".to_owned(), "denied: Bash".into()];
@@ -88,7 +80,7 @@ fn a_merge_accepts_only_whole_reasons_that_its_user_has_seen() {
 }
 
 #[test]
-fn what_earlier_releases_read_keeps_its_form() {
+fn stored_texts_keep_their_form() {
     assert_eq!(overlap("a", "running"), "the previous task, a, was still running");
     assert_eq!(backlog(3), "3 of its tasks have not ended");
     assert!(is_overlap(&overlap("a", "running")) && is_overlap(&backlog(3)));

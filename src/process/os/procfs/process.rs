@@ -51,14 +51,6 @@ pub(crate) fn children_of(pid: i32) -> Vec<i32> {
     children.split_ascii_whitespace().filter_map(|pid| pid.parse().ok()).collect()
 }
 
-/// The number of its threads.
-///
-/// # Errors
-/// The process is gone.
-pub fn threads_of(pid: i32) -> io::Result<usize> {
-    Ok(fs::read_dir(format!("/proc/{pid}/task"))?.count())
-}
-
 /// The first child of its first thread.
 ///
 /// # Errors

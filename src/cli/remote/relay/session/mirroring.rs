@@ -68,7 +68,7 @@ impl Session {
     }
 
     fn checkout_named(&self, name: &str) -> io::Result<Checkout> {
-        let adopter = self.request.adopters.get(main_name(name));
+        let adopter = self.request.adopters.as_ref().and_then(|all| all.get(main_name(name)));
         Checkout::new(name, &self.request.laptop.host, adopter.map(String::as_str))
     }
 
