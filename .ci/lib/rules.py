@@ -40,7 +40,7 @@ PATTERNS = [
     (
         "Only src/notify uses HTTP and TLS",
         r"src/(?!notify/|server/mcp\.rs).*\.rs",
-        r"\b(hyper|hyper_util|http_body_util|tokio_rustls)::",
+        r"\b(ureq|http_body_util|rustls)::",
     ),
     (
         "Only src/process, main.rs and two files of the store have unsafe code",

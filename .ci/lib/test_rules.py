@@ -17,7 +17,7 @@ BROKEN = [
     ("Queue", "src/cli/commands/a.rs", "queue\n    .read(query)"),
     ("commands", "src/cli/args/a.rs", "use crate::cli::commands::add;"),
     ("actix", OPS, "actix::spawn(work);"),
-    ("HTTP", OPS, "use hyper::Request;"),
+    ("HTTP", OPS, "use ureq::Agent;"),
     ("unsafe", OPS, "unsafe { exit() }"),
     ("/proc", "src/process/peer.rs", 'read(format!("/proc/{pid}/stat"))'),
     ("C library", "src/cli/a.rs", "libc::SIGTERM"),

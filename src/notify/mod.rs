@@ -5,7 +5,6 @@
 mod command;
 mod http;
 mod resolve;
-mod tls;
 
 use std::time::Duration;
 
@@ -64,7 +63,7 @@ pub(crate) struct Sender {
     inherit: Inherit,
     /// Whether the body of every response is read and quoted.
     is_testing: bool,
-    tls: tls::Tls,
+    tls: http::Tls,
 }
 
 /// One attempt to send a notification.
@@ -82,7 +81,7 @@ impl Sender {
         allow_commands: AllowList,
         inherit: Inherit,
     ) -> Sender {
-        let tls = tls::Tls::default();
+        let tls = http::Tls::default();
         Sender { config, receiver, allow_commands, inherit, is_testing: false, tls }
     }
 

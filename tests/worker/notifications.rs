@@ -12,12 +12,12 @@ use leasehold::internal::store::Notification;
 use leasehold::internal::store::ops::{list_notifications, notification_history, notification_of};
 use rustix::net::{AddressFamily, SocketFlags, SocketType, bind, listen, socket_with};
 use rustix::process::Signal;
+use rustls::ServerConfig;
+use rustls::crypto::ring;
+use rustls::pki_types::PrivatePkcs8KeyDer;
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::polling::until;
 use testkit::receiver::{Receiver, status};
-use tokio_rustls::rustls::ServerConfig;
-use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
 
 /// Submits a shell script whose notification goes to this address.
 fn submit(bench: &Bench, to: &str, options: &[&str], script: &str) -> String {
@@ -147,7 +147,7 @@ fn a_notification_is_sent_again_with_the_same_id_after_a_failed_connection_or_a_
             let there = bench.queue().read(&notification_of(id.clone())).unwrap();
             there.filter(|notification| notification.last_error.is_some()).ok_or("not tried".into())
         });
-        assert!(failed.last_error.unwrap().contains("cannot connect"));
+        assert!(failed.last_error.unwrap().contains("Connection refused"));
         assert_eq!(
             bench.run(&id).status,
             "completed",
@@ -270,6 +270,22 @@ fn a_redirect_is_not_followed_and_a_final_refusal_is_not_retried() {
         }
         assert!(behind.requests().is_empty());
         assert_eq!((receiver.requests().len(), gone.requests().len()), (1, 1));
+    });
+}
+
+#[test]
+fn a_notification_uses_no_proxy_and_its_url_stays_out_of_the_log() {
+    on_sqlite(|bench| {
+        let proxy = Receiver::start();
+        let receiver = Receiver::start();
+        let id = submit(bench, &receiver.url("/hook/hunter2"), &[], "true");
+        let options = [&["worker", "--until-empty", "--log", "trace"], &LOCAL[..]].concat();
+        let mut program = bench.program(options);
+        program.env("ALL_PROXY", proxy.url("")).env_remove("NO_PROXY").env_remove("no_proxy");
+        let log = String::from_utf8(program.output().unwrap().stderr).unwrap();
+        assert_eq!(notification(bench, &id).status, "delivered", "{log}");
+        assert_eq!((receiver.requests().len(), proxy.requests().len()), (1, 0));
+        assert!(!log.contains("hunter2"), "{log}");
     });
 }
 
@@ -420,14 +436,16 @@ fn over_tls_only_a_receiver_with_a_valid_certificate_gets_the_notification() {
         let refused = notification(bench, &other);
         assert_eq!(refused.status, "dead_letter");
         assert!(
-            refused.last_error.unwrap().contains("TLS handshake"),
+            refused.last_error.unwrap().contains("invalid peer certificate"),
             "the certificate is for another name"
         );
         let (_, other_authority) = certified();
         std::fs::write(bench.file("other.pem"), other_authority).unwrap();
         let again = submit(bench, &to("localhost"), &once, "true");
         worker("other.pem");
-        assert!(notification(bench, &again).last_error.unwrap().contains("TLS handshake"));
+        assert!(
+            notification(bench, &again).last_error.unwrap().contains("invalid peer certificate")
+        );
         std::fs::write(bench.file("empty.pem"), "").unwrap();
         assert!(run(bench, &["notifications", "retry", &again]).status.success());
         worker("empty.pem");
