@@ -1,15 +1,14 @@
 //! Gets the user's browser to the dashboard: starts it here, or names the tunnel from another computer.
 
 use std::env;
-use std::fs;
 use std::io::{self, Write};
-use std::path::PathBuf;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use leasehold::host_name;
 use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::os::IS_CLIENT;
+use tempfile::NamedTempFile;
 use tokio::process::{Child, Command};
 
 use super::private_file;
@@ -51,9 +50,8 @@ pub(crate) async fn launch(url: &str, has_ticket: impl Fn() -> bool) -> Result<(
     } else if browsers == SCRIPT_RUNNER {
         start_by_script(url).ok()
     } else {
-        let page =
-            Redirect::to(url).map_err(|error| format!("cannot start {browsers}: {error}"))?;
-        start_any(&browsers, &redirect.insert(page).0.to_string_lossy())
+        let page = redirect_to(url).map_err(|error| format!("cannot start {browsers}: {error}"))?;
+        start_any(&browsers, &redirect.insert(page).path().to_string_lossy())
     };
     let mut child = child.ok_or(format!("cannot start {browsers}"))?;
     let began = Instant::now();
@@ -91,19 +89,8 @@ fn detached(command: &mut Command) -> io::Result<Child> {
 }
 
 /// A page that only this user can read, and that leads to a URL. Dropping it removes the file.
-struct Redirect(PathBuf);
-
-impl Redirect {
-    fn to(url: &str) -> io::Result<Redirect> {
-        let (path, mut file) = private_file::temporary("html")?;
-        let page = Redirect(path);
-        writeln!(file, "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url={url}\">")?;
-        Ok(page)
-    }
-}
-
-impl Drop for Redirect {
-    fn drop(&mut self) {
-        let _ = fs::remove_file(&self.0);
-    }
+fn redirect_to(url: &str) -> io::Result<NamedTempFile> {
+    let mut page = private_file::temporary(".html")?;
+    writeln!(page, "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url={url}\">")?;
+    Ok(page)
 }

@@ -18,6 +18,7 @@ use rustix::event::{PollFd, PollFlags, poll};
 use rustix::io::Errno;
 use rustix::process::{Pid, Signal};
 use rustix::time::Timespec;
+use tempfile::TempDir;
 
 use super::{Result, WorktreeError};
 use crate::process::children::signal_group;
@@ -77,18 +78,8 @@ pub struct Git {
     config: Vec<(OsString, OsString)>,
     input: Option<Arc<File>>,
     output: Option<Arc<File>>,
-    _scratch: Option<Arc<Scratch>>,
+    _scratch: Option<Arc<TempDir>>,
     timeout: Duration,
-}
-
-/// A directory that is deleted with its last user.
-#[derive(Debug)]
-struct Scratch(PathBuf);
-
-impl Drop for Scratch {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.0);
-    }
 }
 
 /// What a call printed.
@@ -158,9 +149,9 @@ impl Git {
     }
 
     /// New objects go to this directory, which is deleted when the last clone of this value is dropped.
-    pub(super) fn writing_to(self, scratch: PathBuf) -> Git {
-        let git = self.variable("GIT_OBJECT_DIRECTORY", &scratch);
-        Git { _scratch: Some(Arc::new(Scratch(scratch))), ..git }
+    pub(super) fn writing_to(self, scratch: TempDir) -> Git {
+        let git = self.variable("GIT_OBJECT_DIRECTORY", scratch.path());
+        Git { _scratch: Some(Arc::new(scratch)), ..git }
     }
 
     /// Reads the settings that name filter programs or hooks.

@@ -1,12 +1,11 @@
 //! Changes to a stored task, from flags or from the user's editor.
 
 use std::fs;
-use std::io::Write;
+use std::io::{self, Write};
 use std::path::PathBuf;
 
 use clap::Arg;
 use clap::builder::Resettable;
-use leasehold::internal::clock::{Clock, SystemClock};
 use leasehold::internal::domain::json::Value;
 use leasehold::internal::domain::notation::abridged;
 use leasehold::internal::domain::spec::{Words, prompt_name};
@@ -123,13 +122,11 @@ pub(crate) struct Saved {
 /// Opens a task in the editor, below the fields in `first`. Returns `None` if nothing was changed.
 pub(crate) fn open(task: &NewTask, first: &[(&str, &str)]) -> Result<Option<Saved>, Failure> {
     let before = text_of(task, first);
-    let name = format!("leasehold-{}-{:.0}.toml", std::process::id(), SystemClock.now());
-    let mut saved = Saved { path: std::env::temp_dir().join(name), changed: Table::new() };
-    private_file::create(&saved.path)?.write_all(before.as_bytes())?;
-    if let Err(failure) = user().edit(&saved.path) {
-        let _ = fs::remove_file(&saved.path);
-        return Err(failure);
-    }
+    let mut file = private_file::temporary(".toml")?;
+    file.write_all(before.as_bytes())?;
+    let path = file.into_temp_path();
+    user().edit(&path)?;
+    let mut saved = Saved { path: path.keep().map_err(io::Error::from)?, changed: Table::new() };
     match changed_fields(&before, &saved.path) {
         Ok(changed) if !changed.is_empty() => saved.changed = changed,
         unchanged => return saved.close(unchanged.map(|_| None)),

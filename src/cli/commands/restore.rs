@@ -68,8 +68,7 @@ impl Restore {
         let fetched = user().copy_here(file, path).map_err(|error| {
             Failure::Refused(format!("cannot read {}: {error}", file.display()))
         })?;
-        let restore =
-            backup::Restore::prepare(path, fetched.as_ref().map_or(file, |it| &it.0), pause)?;
+        let restore = backup::Restore::prepare(path, fetched.as_deref().unwrap_or(file), pause)?;
         drop(tracker);
         restore.store_ids().iter().try_for_each(|id| check_idle(&state_dir, id))?;
         let label = Timestamp::from_second(now as i64)?.strftime("%Y%m%dT%H%M%SZ").to_string();

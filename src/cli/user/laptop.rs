@@ -11,8 +11,9 @@ use std::path::{Path, PathBuf};
 use futures_util::future::LocalBoxFuture;
 use leasehold::internal::Git;
 use leasehold::internal::mirror::LAPTOPS_HEAD;
+use tempfile::TempPath;
 
-use super::{LeftBehind, Port, ProjectVersion, Temporary, User, WriteFile};
+use super::{LeftBehind, Port, ProjectVersion, User, WriteFile};
 use crate::cli::link::Talk;
 use crate::cli::link::forwarded::{Forwarded, VARIABLE};
 use crate::cli::link::messages::{Ask, digest, random_id};
@@ -39,24 +40,25 @@ impl User for Forwarded {
         beside: &Path,
         write: WriteFile<'_>,
     ) -> Result<(), Failure> {
-        let copy = temporary(beside)?;
-        write(&copy.0, false)?;
+        // Only a name: the backup refuses a file that exists.
+        let copy = beside.with_added_extension(format!("{:.8}", random_id()?));
+        let copy = TempPath::try_from_path(copy)?;
+        write(&copy, false)?;
         let send = || {
             let mut laptop =
                 self.begin(Ask::Write { path: path.to_string_lossy().into(), may_replace })?;
             laptop.result::<()>()?;
-            laptop.send_file(File::open(&copy.0))?;
+            laptop.send_file(File::open(&copy))?;
             laptop.result()
         };
         send().map_err(|why| Failure::Refused(format!("cannot write {}: {why}", path.display())))
     }
 
-    fn copy_here(&self, path: &Path, beside: &Path) -> io::Result<Option<Temporary>> {
-        let copy = temporary(beside)?;
+    fn copy_here(&self, path: &Path, beside: &Path) -> io::Result<Option<TempPath>> {
         DirBuilder::new().recursive(true).mode(0o700).create(beside.with_file_name(""))?;
-        let mut own = private_file::create(&copy.0)?;
-        io::copy(&mut self.open(Some(path), false)?, &mut own)?;
-        Ok(Some(copy))
+        let mut copy = private_file::beside(beside)?;
+        io::copy(&mut self.open(Some(path), false)?, copy.as_file_mut())?;
+        Ok(Some(copy.into_temp_path()))
     }
 
     fn variable(&self, name: &str) -> io::Result<Option<String>> {
@@ -167,8 +169,4 @@ impl User for Forwarded {
             variables: self.laptop.variables.clone(),
         })
     }
-}
-
-fn temporary(beside: &Path) -> io::Result<Temporary> {
-    Ok(Temporary(beside.with_added_extension(format!("{:.8}", random_id()?))))
 }

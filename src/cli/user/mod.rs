@@ -6,12 +6,13 @@ mod here;
 mod laptop;
 
 use std::ffi::OsString;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 
 use futures_util::future::LocalBoxFuture;
+use tempfile::TempPath;
 
 use super::link::forwarded::forwarded;
 use super::output::failure::Failure;
@@ -48,7 +49,7 @@ pub(crate) trait User: Sync {
     ) -> Result<(), Failure>;
 
     /// Copies a file of the command line to a place near `beside`, unless this machine can open it directly.
-    fn copy_here(&self, _path: &Path, _beside: &Path) -> io::Result<Option<Temporary>> {
+    fn copy_here(&self, _path: &Path, _beside: &Path) -> io::Result<Option<TempPath>> {
         Ok(None)
     }
 
@@ -156,13 +157,4 @@ pub(crate) struct LeftBehind {
     pub variables: Vec<String>,
     /// The ignored files and the packages that the box's checkout lacks, because unfinished tasks use it.
     pub withheld: Vec<String>,
-}
-
-/// A file on its way between a box and a laptop. It is removed when this is dropped.
-pub(crate) struct Temporary(pub PathBuf);
-
-impl Drop for Temporary {
-    fn drop(&mut self) {
-        let _ = fs::remove_file(&self.0);
-    }
 }

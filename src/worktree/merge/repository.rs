@@ -3,10 +3,9 @@
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeSet, HashMap};
 use std::ffi::{OsStr, OsString};
-use std::fs::{self, DirBuilder};
-use std::hash::{BuildHasher, Hasher, RandomState};
+use std::fs::{self, Permissions};
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -85,13 +84,14 @@ impl Repository {
     /// Opens it for questions, which write nothing to it.
     pub(crate) fn read(checkout: &str) -> Result<Repository> {
         let mut repository = Repository::open(checkout, None)?;
-        let name = format!("leasehold-{:016x}", RandomState::new().build_hasher().finish());
-        let scratch = std::path::absolute(temp_dir())?.join(name);
-        DirBuilder::new().mode(0o700).create(&scratch)?;
-        repository.git = repository.git.timeout(TIMEOUT).writing_to(scratch.clone());
-        fs::create_dir(scratch.join("info"))?;
+        let scratch = tempfile::Builder::new()
+            .prefix("leasehold-")
+            .permissions(Permissions::from_mode(0o700))
+            .tempdir_in(temp_dir())?;
+        fs::create_dir(scratch.path().join("info"))?;
         let objects = repository.common_dir.join("objects");
-        fs::write(scratch.join("info/alternates"), objects.as_os_str().as_bytes())?;
+        fs::write(scratch.path().join("info/alternates"), objects.as_os_str().as_bytes())?;
+        repository.git = repository.git.timeout(TIMEOUT).writing_to(scratch);
         Ok(repository)
     }
 

@@ -2,7 +2,7 @@
 //!
 //! A box gets only what the user's command line names, because unattended tasks run there.
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, ErrorKind, IsTerminal, Read, Write, stdin};
 use std::path::{Component, Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,7 +16,7 @@ use super::tunnel::Tunnel;
 use crate::cli::args::store::StateOption;
 use crate::cli::config::project::ProjectFile;
 use crate::cli::input::expand_home;
-use crate::cli::link::messages::{Ask, random_id};
+use crate::cli::link::messages::Ask;
 use crate::cli::link::{Channel, Link, Talk, pass};
 use crate::cli::output::failure::Failure;
 use crate::cli::output::pager::Pager;
@@ -153,27 +153,25 @@ impl Lender {
         if !may_replace && path.symlink_metadata().is_ok() {
             return Err(io::Error::other("it exists; use --force to overwrite it"));
         }
-        let new = path.with_added_extension(format!("{:.8}", random_id()?));
-        let mut file = private_file::create(&new)?;
-        let mut receive = || {
-            channel.answer(&Ok(()))?;
-            channel.receive_file(&mut file)?;
-            sync_file(&file)?;
-            fs::rename(&new, &path)
-        };
-        receive().inspect_err(|_| drop(fs::remove_file(&new)))
+        let mut draft = private_file::beside(&path)?;
+        channel.answer(&Ok(()))?;
+        channel.receive_file(draft.as_file_mut())?;
+        sync_file(draft.as_file())?;
+        draft.persist(&path)?;
+        Ok(())
     }
 
     fn edit(&self, text: &str) -> io::Result<String> {
         self.only_for(&[Loan::Editor])?;
-        let (path, mut file) = private_file::temporary("toml")?;
+        let mut file = private_file::temporary(".toml")?;
         file.write_all(text.as_bytes())?;
+        let path = file.into_temp_path();
         let edited = Here.edit(&path).and_then(|()| crate::cli::input::read_text(&path));
-        match &edited {
-            Ok(edited) if edited != text => drop(self.edited.set(path)),
-            _ => drop(fs::remove_file(path)),
+        let edited = edited.map_err(io_error)?;
+        if edited != text {
+            drop(self.edited.set(path.keep()?));
         }
-        edited.map_err(io_error)
+        Ok(edited)
     }
 
     fn with_terminal<T>(&self, run: impl FnOnce() -> T) -> T {

@@ -8,7 +8,6 @@ use leasehold::internal::domain::secret::masked;
 
 use crate::cli::input::paths::home;
 use crate::cli::output::failure::Failure;
-use crate::cli::private_file;
 
 const SCRIPT: &str = include_str!("../../../../contrib/install.sh");
 
@@ -20,8 +19,7 @@ pub(super) fn remembered() -> Option<String> {
 
 /// The verified program of this version for `system`, as `uname -sm` names it.
 pub(super) fn program(release: &str, system: &str) -> Result<File, Failure> {
-    let (path, mut file) = private_file::temporary("new")?;
-    fs::remove_file(path)?;
+    let mut file = tempfile::tempfile()?;
     let mut script = Command::new("/bin/sh");
     script.args(["-c", SCRIPT, "install.sh", "--version", env!("CARGO_PKG_VERSION")]);
     script.args(["--print-for", system, "--", release]);

@@ -2,16 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Seek};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use leasehold::internal::Git;
 
 use super::References;
-use crate::cli::link::messages::random_id;
 
 /// Replaces this process's `PATH`. On a box, only the login shell may know where git and git-lfs are.
 pub(crate) static PATH: OnceLock<OsString> = OnceLock::new();
@@ -108,7 +106,7 @@ impl Repo {
 
     /// A file without a name. It is on the repository's disk, since `/tmp` may be too small for a pack.
     pub fn scratch(&self) -> io::Result<File> {
-        scratch_in(&self.path("")?)
+        tempfile::tempfile_in(self.path("")?)
     }
 
     /// Runs a command that reads a file from its beginning.
@@ -120,7 +118,7 @@ impl Repo {
     /// Runs a command, and returns its output as a file. Results must leave a full disk too, so it then tries others.
     pub fn write_file(&self, args: &[&str], input: &str) -> io::Result<File> {
         let write_in = |directory: &Path| {
-            let mut file = scratch_in(directory)?;
+            let mut file = tempfile::tempfile_in(directory)?;
             self.git().printing_to(file.try_clone()?).feed(args, input)?;
             file.rewind().map(|()| file)
         };
@@ -132,13 +130,6 @@ impl Repo {
             elsewhere.or_else(|_| write_in("/dev/shm".as_ref())).or(Err(error))
         })
     }
-}
-
-fn scratch_in(directory: &Path) -> io::Result<File> {
-    let path = directory.join(format!("leasehold-{}", random_id()?));
-    let mut options = File::options();
-    let file = options.read(true).write(true).create_new(true).mode(0o600).open(&path)?;
-    fs::remove_file(path).map(|()| file)
 }
 
 pub(crate) fn is_out_of_space(error: &io::Error) -> bool {

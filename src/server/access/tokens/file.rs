@@ -1,20 +1,20 @@
 //! The token file on disk. Other processes never see a part of it.
 
-use std::fs::{self, DirBuilder, File, Metadata, OpenOptions};
+use std::fs::{self, DirBuilder, File, Metadata};
 use std::io::{self, ErrorKind, Read, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, fchown};
-use std::path::{Path, PathBuf};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, fchown};
+use std::path::Path;
 
 use leasehold::internal::domain::decode;
 use leasehold::internal::process::damage::aside;
 use rustix::fs::fsync;
+use tempfile::{Builder, NamedTempFile, PersistError};
 
 use super::{Scope, Token, format};
-use crate::server::access::random;
 
 /// What the file contained at one moment.
 pub(super) struct Contents {
-    /// UTF-8 with `\n`, whatever the file's encoding. Invalid bytes are kept.
+    /// UTF-8 with `\n`, whatever the file's encoding. A malformed sequence is an invalid byte.
     pub text: Vec<u8>,
     pub metadata: Metadata,
 }
@@ -53,7 +53,7 @@ pub(super) fn ensure(path: &Path) -> io::Result<()> {
     for scope in Scope::ALL {
         text += &format::line(&Token::generate(scope, None)?);
     }
-    match publish(path, text.as_bytes(), None, |draft| fs::hard_link(draft, path)) {
+    match publish(path, text.as_bytes(), None, |draft| draft.persist_noclobber(path)) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
         created => created,
     }
@@ -98,7 +98,7 @@ pub(super) fn lock(path: &Path) -> io::Result<File> {
 /// Replaces the file, or the target of a symbolic link. It keeps its owner, so that root cannot lock a service out.
 pub(super) fn replace(path: &Path, text: &[u8], old: &Metadata) -> io::Result<()> {
     let path = path.canonicalize()?;
-    publish(&path, text, Some(old.uid()), |draft| fs::rename(draft, &path))
+    publish(&path, text, Some(old.uid()), |draft| draft.persist(&path))
 }
 
 /// Writes a private draft beside `path`, and lets `install` give it that name.
@@ -106,21 +106,15 @@ fn publish(
     path: &Path,
     text: &[u8],
     owner: Option<u32>,
-    install: impl FnOnce(&Path) -> io::Result<()>,
+    install: impl FnOnce(NamedTempFile) -> Result<File, PersistError>,
 ) -> io::Result<()> {
-    let draft: PathBuf = path.with_extension(format!("{}.new", random()?));
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;
-    let installed = (|| {
-        if owner.is_some() {
-            fchown(&file, owner, None)?;
-        }
-        file.write_all(text)?;
-        fsync(&file)?;
-        install(&draft)
-    })();
-    // After a rename it is gone already.
-    let _ = fs::remove_file(&draft);
-    installed?;
+    let mut draft = Builder::new().suffix(".new").tempfile_in(directory(path))?;
+    if owner.is_some() {
+        fchown(&draft, owner, None)?;
+    }
+    draft.write_all(text)?;
+    fsync(&draft)?;
+    install(draft)?;
     // Otherwise a power cut could bring a revoked token back.
     Ok(fsync(File::open(directory(path))?)?)
 }
