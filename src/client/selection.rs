@@ -8,7 +8,7 @@ use super::brief::Brief;
 use super::find::{MIN_PREFIX, Named};
 use super::left_out::{ChangeReport, LeftOut, LeftOutReason, TaskRef};
 use crate::domain::erased::Sort;
-use crate::domain::glob::matches;
+use crate::domain::glob::matcher;
 use crate::domain::results::Condition;
 use crate::domain::status::Status;
 use crate::domain::submitter::SubmitterFilter;
@@ -330,8 +330,7 @@ impl Queue {
             if !(missing.is_not_found() && word.contains(['*', '?', '['])) {
                 return Err(missing);
             }
-            let pattern: Vec<char> = word.chars().collect();
-            let ids = self.read(tasks_named(move |name| matches(&pattern, name))).await?;
+            let ids = self.read(tasks_named(matcher(word))).await?;
             let mut matching = oldest_first(read(ids).await?);
             if matching.is_empty() {
                 return Err(missing);

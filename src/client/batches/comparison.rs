@@ -9,7 +9,7 @@ use super::BatchTask;
 use crate::client::Queue;
 use crate::domain::batch::{Batch, Rules};
 use crate::domain::capability::has_metric;
-use crate::domain::glob::matches;
+use crate::domain::glob::matcher;
 use crate::domain::json::Map;
 use crate::domain::notation::abridged;
 use crate::domain::results::versions::Versions;
@@ -69,9 +69,9 @@ impl Comparison {
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn matching(queue: &Queue, word: &str) -> Result<Vec<Batch>, Error> {
-        let (pattern, mut batches) = (Vec::from_iter(word.chars()), Vec::new());
+        let mut batches = Vec::new();
         if word.contains(['*', '?', '[']) {
-            for id in queue.read(batches_named(move |name| matches(&pattern, name))).await? {
+            for id in queue.read(batches_named(matcher(word))).await? {
                 batches.push(queue.batch_with_id(id).await?);
             }
         }

@@ -4,7 +4,7 @@ use super::BatchTask;
 use crate::client::work_state::summary_of_task;
 use crate::client::{Queue, TaskSummary, WorkSummary};
 use crate::domain::batch::task_name;
-use crate::domain::glob::matches;
+use crate::domain::glob::matcher;
 use crate::domain::words::short_id;
 use crate::error::Error;
 use crate::store::ops::{batch_members, preferred_batch};
@@ -59,8 +59,8 @@ pub async fn pruned_rows(queue: &Queue, word: &str) -> Result<Vec<BatchTask>, Er
         return Ok(Vec::new());
     };
     let mut members = queue.read(batch_members(id.clone(), Vec::new(), 0, u32::MAX)).await?;
-    let pattern = Vec::from_iter(task_name("", number).chars());
-    members.retain(|member| matches(&pattern, &task_name("", member.number)));
+    let matches = matcher(&task_name("", number));
+    members.retain(|member| matches(&task_name("", member.number)));
     let mut rows = queue.rows_of(&queue.batch_with_id(id).await?, members).await?;
     rows.retain(|row| row.is_removed);
     Ok(rows)

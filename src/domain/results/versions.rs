@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::provenance::{Code, Edit, Provenance};
-use crate::domain::text::glob::matches;
+use crate::domain::text::glob::matcher;
 
 /// The file at the root of a checkout that lists the paths which are not code.
 pub(crate) const IGNORE_FILE: &str = ".leaseholdignore";
@@ -73,7 +73,7 @@ fn begins_with(names: &[&str], parts: &[&str]) -> bool {
         ([], _) => true,
         (["**", rest @ ..], _) => (0..names.len()).any(|at| begins_with(&names[at..], rest)),
         ([part, rest @ ..], [name, others @ ..]) => {
-            matches(&Vec::from_iter(part.chars()), name) && begins_with(others, rest)
+            matcher(part)(name) && begins_with(others, rest)
         }
         (_, []) => false,
     }

@@ -1,45 +1,27 @@
 //! Glob patterns: `*`, `?`, `[a-z]` and `[!a-z]`.
 
-/// Whether a glob pattern matches the whole name.
-pub(crate) fn matches(pattern: &[char], name: &str) -> bool {
-    let name: Vec<char> = name.chars().collect();
-    let mut p = 0;
-    let mut n = 0;
-    // Only the last `*` ever needs to take more, which keeps the time quadratic.
-    let mut last_star = None;
-    while n < name.len() {
-        if pattern.get(p) == Some(&'*') {
-            p += 1;
-            last_star = Some((p, n));
-        } else if let Some(length) = matches_one(&pattern[p..], name[n]) {
-            (p, n) = (p + length, n + 1);
-        } else if let Some((after_star, taken)) = last_star {
-            (p, n) = (after_star, taken + 1);
-            last_star = Some((p, n));
-        } else {
-            return false;
-        }
-    }
-    pattern[p..].iter().all(|c| *c == '*')
+use glob::Pattern;
+
+/// Returns a test of whether the pattern matches a whole name. A pattern with an unclosed `[` matches none, as in git.
+pub(crate) fn matcher(pattern: &str) -> impl Fn(&str) -> bool + Clone + use<> {
+    // Shells and git read `**` within a name as `*`, and `[^a]` as `[!a]`. The `glob` crate does not.
+    let mut pattern = Vec::from_iter(pattern.replace("[^", "[!").chars());
+    pattern.dedup_by(|next, previous| *next == '*' && *previous == '*');
+    let pattern = Pattern::new(&String::from_iter(pattern)).ok();
+    move |name| pattern.as_ref().is_some_and(|pattern| pattern.matches(name))
 }
 
-/// Returns the length of the pattern's first element, if that matches `c`.
-fn matches_one(pattern: &[char], c: char) -> Option<usize> {
-    let first = *pattern.first()?;
-    let is_negated = matches!(pattern.get(1), Some('!' | '^'));
-    let start = 1 + usize::from(is_negated);
-    // As in a shell, a `]` at the start belongs to the set, and a `[` that is never closed is an ordinary character.
-    let end = (first == '[').then(|| (start + 1..pattern.len()).find(|at| pattern[*at] == ']'));
-    let Some(end) = end.flatten() else { return (first == '?' || first == c).then_some(1) };
-    let mut set = &pattern[start..end];
-    let mut is_in_set = false;
-    while let [low, rest @ ..] = set {
-        let (high, rest) = match rest {
-            ['-', high, rest @ ..] => (high, rest),
-            _ => (low, rest),
-        };
-        is_in_set |= (*low..=*high).contains(&c);
-        set = rest;
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wildcards_match_characters_and_braces_are_literal() {
+        for pattern in ["caf?{a,b}", "caf[éè]*", "**{a,b}", "*[^a]{*"] {
+            assert!(matcher(pattern)("café{a,b}"), "{pattern}");
+        }
+        for pattern in ["caf??{a,b}", "*a", "caf[!é]*", "caf[*"] {
+            assert!(!matcher(pattern)("café{a,b}"), "{pattern}");
+        }
     }
-    (is_in_set != is_negated).then_some(end + 1)
 }
