@@ -27,7 +27,7 @@ pub(crate) use paths::expand_home;
 /// More than any command line can hold, and less than any store refuses.
 const MAX_BYTES: u64 = 64 << 20;
 
-/// Reads a text file of this machine in any Unicode encoding. The text has no byte order mark, and its lines end with `\n`.
+/// Reads a text file of this machine in UTF-8 or UTF-16. The text has no byte order mark, and its lines end with `\n`.
 pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
     let what = path.display().to_string();
     decoded(&what, &read_all(&what, File::open(expand_home(path)?))?)

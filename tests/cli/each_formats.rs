@@ -117,13 +117,16 @@ fn a_derived_placeholder_finds_its_column_in_a_file() {
 }
 
 #[test]
-fn plain_lines_lose_their_code_fence_and_report_a_comment() {
+fn plain_lines_report_a_comment_and_refuse_a_code_fence() {
     let home = Home::new();
+    home.write("f", "a\n# b\n");
+    let answer = dry_run(&home, "f", "{line}");
+    assert_eq!(printed(&answer), "a / '# b'");
+    assert!(answer.err.contains("line 2 looks like a comment"), "{answer}");
     for fence in ["```", "~~~"] {
         home.write("f", format!("{fence}\na\n# b\n{fence}\n").as_str());
-        let answer = dry_run(&home, "f", "{line}");
-        assert_eq!(printed(&answer), "a / '# b'");
-        assert!(answer.err.contains("line 3 looks like a comment"), "{answer}");
+        dry_run(&home, "f", "{line}").refused(1, "line 1 is a Markdown code fence");
+        home.sh("leasehold add --from f").refused(1, "line 1 is a Markdown code fence");
     }
     assert_eq!(dry_run(&home, "lines:f", "{line}").done().lines().count(), 4);
 }
@@ -195,10 +198,10 @@ fn tables_as_spreadsheets_save_them() {
         ",a,b\n0,007,x y\n1,2,z\n",
         "Runs, March\n\na;b\n007;x y\n2;z\n",
         "Runs,,\n,,\na,b,c\n007,x y,\"two\nlines\"\n2,z,\n",
-        "```csv\nA,B\n007,x y\n2,z\n```\n",
+        "A,B\n007,x y\n2,z\n",
         "a , b\n007, x y\n2  , z\n",
         "a,b\n007,x y\n\u{feff}a,b\n2,z\n",
-        "| a | b |\n|---|---|\n| 007 | x y |\n| 2 | z |\n",
+        "a|b\n007|x y\n2|z\n",
     ];
     for bytes in texts.map(|text| text.as_bytes().to_vec()).into_iter().chain([utf16.collect()]) {
         home.write("lr=1.csv", &bytes);
@@ -266,6 +269,9 @@ fn a_file_that_could_be_misread_is_refused_with_the_cause() {
         ("t.csv", b"a,b\n", "but no rows"),
         ("t.csv", b"", "it is empty"),
         ("t.csv", b"a,b\n1,caf\xe9\n", "line 2; save it as UTF-8 text (it may be Windows-1252"),
+        ("t.csv", b"```csv\na\n1\n```\n", "line 1 is a Markdown code fence"),
+        ("t.csv", b"| a | b |\n|---|---|\n| 1 | 2 |\n", "it is a Markdown table"),
+        ("t.jsonl", b"{\"a\":1}\n# why\n", "line 2 column 1; JSON has no comments"),
         ("t.xlsx", b"PK\x03\x04\x14\0", "it is a workbook"),
         ("t.txt", b"Fix this\nFix that\n", "or {line} for whole lines"),
         ("t.jsonl", b"{\"a\":1}\n{\"b\":1}\n", "line 2: the key \"a\" is missing"),

@@ -52,16 +52,16 @@ fn each_line_is_a_task_and_the_ids_are_printed_in_their_order() {
 #[test]
 fn arrays_and_pretty_printed_objects_are_read_in_any_encoding() {
     let cli = Cli::new(Engine::Sqlite);
-    let texts = ["é } # [", "two // 🎉"];
+    let texts = ["é } # [", "two \" # 🎉"];
     let [one, two] = texts.map(agent);
     let values = [&one, &two].map(|task| serde_json::from_str::<Value>(task).unwrap());
     let files = [
         format!("[\n{one},\n{two}\n]\n"),
-        format!("```json\n[{one}, {two}]\n```"),
+        format!("# tonight\n[{one}, # first\n\n{two}]"),
         format!("[{one}]\n[{two}]"),
         format!("{:#}\n", json!(values)),
         format!("{:#}\n{:#}\n", values[0], values[1]),
-        format!("# tonight\n{one}, // first\n\n\u{feff}{two} # second\n"),
+        format!("# tonight\n{one} # first\n\n\u{feff}{two} # second\n"),
     ];
     for (file, ending) in files.iter().zip(["\n", "\r\n", "\r"].iter().cycle()) {
         let file = format!("\u{feff}{}", file.replace('\n', ending));
@@ -83,6 +83,8 @@ fn a_document_with_a_mistake_queues_nothing_and_names_the_line() {
         (format!("[\n{good},\n{good}\n"), "line 3: it is not valid JSON: EOF"),
         (format!("{{\"tasks\": [\n{good},\n{good}\n]}}"), "line 1: "),
         ("{\n  “action_kind”: 1\n}".into(), "typographic quotes"),
+        (format!("```json\n[\n{good},\n{good}\n]\n```"), "line 1: expected a JSON object"),
+        (format!("[{good}]\n[\n{good}, // why\n{good}]"), "JSON has no comments"),
         ("{'action_kind': 'agent'}".into(), "double quotes"),
     ] {
         std::fs::write(cli.place.dir.path().join("t.json"), &file).unwrap();
@@ -93,6 +95,16 @@ fn a_document_with_a_mistake_queues_nothing_and_names_the_line() {
         assert!(answer.err.ends_with("1 task rejected; nothing was queued\n"), "{}", answer.err);
     }
     assert!(cli.is_untouched());
+}
+
+#[test]
+fn a_bad_first_line_does_not_block_the_others() {
+    let cli = Cli::new(Engine::Sqlite);
+    for first in ["{\"action_kind\": \"agent\"", "{\"action_ki", "Tasks:"] {
+        let answer = from_stdin(&cli, &[], format!("{first}\n{}\n", agent("good")));
+        assert_eq!(prompts(&cli, &answer.out), ["good"], "{first}");
+        assert!(answer.err.starts_with("leasehold: line 1: "), "{}", answer.err);
+    }
 }
 
 #[test]

@@ -31,10 +31,7 @@ fn line() -> impl Strategy<Value = Vec<u8>> {
         1 => prop::collection::vec(any::<u8>(), 0..40),
     ];
     line.prop_map(|mut line| {
-        line.retain(|byte| !b"\n\r\x0c#/\xbf".contains(byte));
-        while line.trim_ascii_end().ends_with(b",") {
-            line.pop();
-        }
+        line.retain(|byte| !b"\n\r\x0c#\xbf".contains(byte));
         line
     })
 }
@@ -90,6 +87,22 @@ fn check(engine: Engine, file: &[u8]) -> Result<(), TestCaseError> {
     Ok(())
 }
 
+#[test]
+fn bytes_that_could_be_misread_are_refused_with_the_cause() {
+    let text = "a\né";
+    let utf32 =
+        format!("\u{feff}{text}").chars().flat_map(|c| u32::from(c).to_le_bytes()).collect();
+    for (bytes, error) in [
+        (utf32, "UTF-32"),
+        (text.encode_utf16().flat_map(u16::to_le_bytes).collect(), "without a byte order mark"),
+        (b"a\ncaf\xe9".to_vec(), "not valid UTF-8 at line 2"),
+        (b"\xff\xfea\0\n\0\x00\xd8".to_vec(), "at line 2"),
+    ] {
+        let refusal = decode::text(&bytes).unwrap_err().to_string();
+        assert!(refusal.contains(error), "{refusal}");
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 48,
@@ -105,9 +118,8 @@ proptest! {
         end in prop::sample::select(vec!["\n", "\r\n"]),
     ) {
         let mark = if has_byte_order_mark { "\u{feff}" } else { "" };
-        // Two bad lines in a row could be the start of one value.
-        let good = br#"{"action_kind": "agent"}"#.to_vec();
-        let lines: Vec<Vec<u8>> = lines.into_iter().flat_map(|line| [good.clone(), line]).collect();
+        // The first line decides whether the input is JSON Lines.
+        let lines = [vec![br#"{"action_kind": "agent"}"#.to_vec()], lines].concat();
         let file = [mark.as_bytes(), &lines.join(end.as_bytes())].concat();
         for engine in engines() {
             check(engine, &file)?;
@@ -121,19 +133,16 @@ proptest! {
         size in 1usize..9,
     ) {
         let saved = format!("\u{feff}{}", lines.join(end));
-        let utf32 = || saved.chars().map(u32::from);
-        let files: [Vec<u8>; 5] = [
+        let files: [Vec<u8>; 3] = [
             saved.clone().into_bytes(),
             saved.encode_utf16().flat_map(u16::to_le_bytes).collect(),
             saved.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-            utf32().flat_map(u32::to_le_bytes).collect(),
-            utf32().flat_map(u32::to_be_bytes).collect(),
         ];
         for file in files {
             prop_assert_eq!(decode::text(&file), Ok(lines.join("\n")));
             let (mut decoder, mut out) = (Decoder::default(), Vec::new());
-            file.chunks(size).for_each(|piece| decoder.push(piece, &mut out));
-            decoder.finish(&mut out);
+            file.chunks(size).for_each(|piece| decoder.push(piece, false, &mut out));
+            decoder.push(&[], true, &mut out);
             prop_assert_eq!(out, lines.join("\n").into_bytes());
         }
     }

@@ -1,7 +1,5 @@
 //! The parameters in one input of `--each`, and the readers of plain lines and JSON.
 
-use std::borrow::Cow;
-
 use leasehold::internal::domain::batch::MAX_ROW_BYTES;
 use leasehold::internal::domain::decode::{is_fence, json_advice, line_at};
 use leasehold::internal::domain::json::{self, Value};
@@ -148,12 +146,7 @@ pub(crate) fn of_json(text: &str, wanted: &[String]) -> Result<Rows, String> {
 }
 
 fn of_objects(text: &str, wanted: &[String], counts_rows: bool) -> Result<Rows, String> {
-    let is_comment =
-        |line: &str| line.trim_start().starts_with('#') || line.trim_start().starts_with("//");
-    let lines = text.split_inclusive('\n').map(|line| if is_comment(line) { "\n" } else { line });
-    let stripped = (text.contains('#') || text.contains("//")).then(|| lines.collect::<String>());
-    let text = stripped.as_deref().unwrap_or(text).trim_end_matches('\n');
-    let text = &*without_commas_between_lines(text);
+    let text = text.trim_end_matches('\n');
     let syntax = |error: serde_json::Error| {
         let advice = json_advice(text, &error)
             .unwrap_or("write one object on each line, without NaN, Infinity or trailing commas");
@@ -244,16 +237,4 @@ fn of_objects(text: &str, wanted: &[String], counts_rows: bool) -> Result<Rows, 
         rows.push(values, &needed, || line_of(item));
     }
     Ok(rows)
-}
-
-/// Lines that were copied out of an array keep their commas.
-fn without_commas_between_lines(text: &str) -> Cow<'_, str> {
-    let lines = text.lines().map(|line| line.trim_end().strip_suffix(',').unwrap_or(line));
-    let is_object = |line: &str| line.is_empty() || line.starts_with('{') && line.ends_with('}');
-    if text.lines().any(|line| line.trim_end().ends_with(','))
-        && lines.clone().map(str::trim).all(is_object)
-    {
-        return Vec::from_iter(lines).join("\n").into();
-    }
-    text.into()
 }

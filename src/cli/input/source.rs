@@ -156,12 +156,17 @@ impl<'a> Source<'a> {
         let detected = || Format::detect(&text, wanted, braced);
         let mut is_list = false;
         let rows = match format.map_or_else(detected, Ok).map_err(refused)? {
-            Format::Table(separator) => table::read(unfenced(&text), separator, wanted),
-            Format::Json => rows::of_json(unfenced(&text), wanted),
             Format::Lines if format.is_some() => rows::of_lines(&text),
-            Format::Lines => markdown::of_list(unfenced(&text), file)
-                .inspect(|_| is_list = true)
-                .unwrap_or_else(|| rows::of_typed_lines(unfenced(&text))),
+            Format::Lines if let Some(list) = markdown::of_list(unfenced(&text), file) => {
+                is_list = true;
+                list
+            }
+            _ if unfenced(&text) != text => {
+                Err("line 1 is a Markdown code fence: remove it and the closing one".into())
+            }
+            Format::Table(separator) => table::read(&text, separator, wanted),
+            Format::Json => rows::of_json(&text, wanted),
+            Format::Lines => rows::of_typed_lines(&text),
         };
         let mut rows = rows.map_err(refused)?;
         if rows.values.is_empty() && appends {
@@ -194,7 +199,7 @@ impl<'a> Source<'a> {
     }
 }
 
-/// Text from a chat or a README often keeps its code fence. The lines keep their numbers.
+/// The text without a Markdown code fence around all of it. The lines keep their numbers.
 pub(super) fn unfenced(text: &str) -> &str {
     let between = |fence: &str| text.strip_prefix(fence)?.trim_end().strip_suffix(fence);
     // With further tildes, the text begins and ends with different blocks.

@@ -48,6 +48,12 @@ impl Record {
         self.cells.iter().filter(|cell| placeholder(&cell.name(), wanted).is_some()).count()
     }
 
+    /// Whether it is a line such as `|---|:--|`.
+    fn is_rule(&self) -> bool {
+        self.cells.iter().all(|cell| cell.text.chars().all(|c| "-: ".contains(c)))
+            && self.cells.iter().any(|cell| cell.text.contains("--"))
+    }
+
     fn check(&self) -> Result<(), String> {
         self.fault.map_or(Ok(()), |fault| Err(format!("line {}: {fault}", self.line)))
     }
@@ -123,13 +129,9 @@ impl<'a> Table<'a> {
             }
             None
         });
-        records.filter(move |record| {
-            let is_dashes = |cell: &Cell| cell.text.chars().all(|c| "-: ".contains(c));
-            let is_markdown_rule = self.separator == b'|'
-                && record.cells.iter().all(is_dashes)
-                && record.cells.iter().any(|cell| cell.text.contains("--"));
+        records.filter(|record| {
             let is_empty_value = matches!(record.cells[..], [Cell { is_quoted: true, .. }]);
-            (record.filled() > 0 || is_empty_value || record.fault.is_some()) && !is_markdown_rule
+            record.filled() > 0 || is_empty_value || record.fault.is_some()
         })
     }
 }
@@ -195,6 +197,9 @@ pub(crate) fn read(text: &str, preferred: u8, wanted: &[String]) -> Result<Rows,
     let sample: Vec<Record> = table.records().take(SAMPLE).collect();
     let Some(at) = header_in(&sample, wanted) else { return Ok(Rows::default()) };
     sample[at].check()?;
+    if table.separator == b'|' && sample.get(at + 1).is_some_and(Record::is_rule) {
+        return Err("it is a Markdown table: save it as CSV".into());
+    }
     let header = Header::of(&sample[at], wanted)?;
     drop(sample);
     let mut rows = Rows { columns: header.columns(), ..Rows::default() };

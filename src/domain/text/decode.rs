@@ -1,8 +1,9 @@
-//! Turns the bytes of a file that a person saved into text: any Unicode encoding, any line ending.
+//! Turns the bytes of a file that a person saved into text, and names the likely cause of a syntax error in it.
 
+use encoding_rs::{DecoderResult, UTF_8};
 use thiserror::Error;
 
-/// Stands for a broken UTF-16 or UTF-32 character, so that it is reported with its line like broken UTF-8.
+/// Stands for a malformed sequence. It never occurs in UTF-8, so the reader of a line finds it.
 const INVALID: u8 = 0xff;
 
 /// Why bytes are not text.
@@ -18,7 +19,7 @@ pub struct DecodeError {
 /// Decodes a whole file. The text has no byte order mark, and its lines end with `\n`.
 ///
 /// # Errors
-/// The bytes are not UTF-8, UTF-16 or UTF-32, or contain NUL.
+/// The bytes are neither UTF-8 nor UTF-16 with a byte order mark, or contain NUL.
 ///
 /// ```
 /// use leasehold::internal::domain::decode;
@@ -26,25 +27,69 @@ pub struct DecodeError {
 /// assert_eq!(decode::text(b"a\ncaf\xe9").unwrap_err().line, 2);
 /// ```
 pub fn text(bytes: &[u8]) -> Result<String, DecodeError> {
-    let text = String::from_utf8(utf8(bytes)).map_err(|error| DecodeError {
+    let text = utf8(bytes);
+    if text.contains(&0) {
+        let line = line_at(&text, text.iter().take_while(|byte| **byte != 0).count());
+        let cause =
+            "it may be binary, UTF-32, or UTF-16 without a byte order mark: it contains a NUL byte";
+        return Err(DecodeError { line, cause });
+    }
+    String::from_utf8(text).map_err(|error| DecodeError {
         line: line_at(error.as_bytes(), error.utf8_error().valid_up_to()),
         cause: "it is not valid UTF-8",
-    })?;
-    match text.find('\0') {
-        Some(at) => {
-            Err(DecodeError { line: line_at(text.as_bytes(), at), cause: "it contains a NUL byte" })
-        }
-        None => Ok(text),
+    })
+}
+
+/// As [`text`], but a malformed sequence becomes one invalid byte, so that the caller can use the other lines.
+pub fn utf8(bytes: &[u8]) -> Vec<u8> {
+    let mut out = Vec::with_capacity(bytes.len());
+    Decoder::default().push(bytes, true, &mut out);
+    out
+}
+
+/// Does the work of [`utf8`] on a stream, however it is cut into pieces.
+pub struct Decoder {
+    decoder: encoding_rs::Decoder,
+    is_after_cr: bool,
+}
+
+impl Default for Decoder {
+    fn default() -> Decoder {
+        Decoder { decoder: UTF_8.new_decoder(), is_after_cr: false }
     }
 }
 
-/// As [`text`], but keeps invalid bytes for the caller to judge.
-pub fn utf8(bytes: &[u8]) -> Vec<u8> {
-    let (mut decoder, mut out) = (Decoder::default(), Vec::with_capacity(bytes.len()));
-    // The decoder copies what it gets.
-    bytes.chunks(1 << 16).for_each(|chunk| decoder.push(chunk, &mut out));
-    decoder.finish(&mut out);
-    out
+impl Decoder {
+    /// Appends what can be decoded so far to `out`. Nothing may be pushed after the last piece.
+    pub fn push(&mut self, mut bytes: &[u8], is_last: bool, out: &mut Vec<u8>) {
+        let mut buffer = [0; 4096];
+        loop {
+            let (result, read, written) =
+                self.decoder.decode_to_utf8_without_replacement(bytes, &mut buffer, is_last);
+            bytes = &bytes[read..];
+            self.write(&buffer[..written], out);
+            match result {
+                DecoderResult::InputEmpty => return,
+                DecoderResult::OutputFull => {}
+                DecoderResult::Malformed(..) => self.write(&[INVALID], out),
+            }
+        }
+    }
+
+    /// Turns each line ending into `\n`.
+    fn write(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
+        if !self.is_after_cr && !bytes.contains(&b'\r') {
+            return out.extend_from_slice(bytes);
+        }
+        for &byte in bytes {
+            match byte {
+                b'\n' if self.is_after_cr => {}
+                b'\r' => out.push(b'\n'),
+                byte => out.push(byte),
+            }
+            self.is_after_cr = byte == b'\r';
+        }
+    }
 }
 
 /// The line, from 1, that contains the byte at `offset`.
@@ -106,114 +151,5 @@ pub fn json_advice(text: &str, error: &serde_json::Error) -> Option<&'static str
         }
         // A typographic closing quote leaves its string open, so the parser fails further on.
         _ => lookalike(next).or_else(|| line.matches(is_quote).next().and_then(lookalike)),
-    }
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Encoding {
-    Utf8,
-    /// UTF-16 or UTF-32, by the bytes of a code unit.
-    Wide {
-        width: usize,
-        is_big_endian: bool,
-    },
-}
-
-impl Encoding {
-    /// Returns the encoding and the length of its byte order mark.
-    fn detect(head: &[u8]) -> (Encoding, usize) {
-        let wide = |width, is_big_endian| Encoding::Wide { width, is_big_endian };
-        match head {
-            [0xef, 0xbb, 0xbf, ..] => (Encoding::Utf8, 3),
-            [0xff, 0xfe, 0, 0, ..] => (wide(4, false), 4),
-            [0, 0, 0xfe, 0xff, ..] => (wide(4, true), 4),
-            [0xff, 0xfe, ..] => (wide(2, false), 2),
-            [0xfe, 0xff, ..] => (wide(2, true), 2),
-            [1..0x80, 0, 1..0x80, 0, ..] => (wide(2, false), 0),
-            [0, 1..0x80, 0, 1..0x80, ..] => (wide(2, true), 0),
-            _ => (Encoding::Utf8, 0),
-        }
-    }
-}
-
-/// Does the work of [`utf8`] on a stream, however it is cut into pieces.
-#[derive(Debug, Default)]
-#[non_exhaustive]
-pub struct Decoder {
-    encoding: Option<Encoding>,
-    /// The start of the stream until the encoding is known, then an incomplete code unit.
-    pending: Vec<u8>,
-    high_surrogate: Option<u32>,
-    is_after_cr: bool,
-}
-
-impl Decoder {
-    /// Appends what can be decoded so far to `out`.
-    pub fn push(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
-        self.pending.extend_from_slice(bytes);
-        if self.encoding.is_some() || self.pending.len() >= 4 {
-            self.drain(out);
-        }
-    }
-
-    /// Appends the rest, at the end of the stream.
-    pub fn finish(&mut self, out: &mut Vec<u8>) {
-        self.drain(out);
-        if self.high_surrogate.take().is_some() || !self.pending.is_empty() {
-            self.pending.clear();
-            out.push(INVALID);
-        }
-    }
-
-    fn drain(&mut self, out: &mut Vec<u8>) {
-        let pending = std::mem::take(&mut self.pending);
-        let (encoding, mark) = match self.encoding {
-            Some(encoding) => (encoding, 0),
-            None => Encoding::detect(&pending),
-        };
-        self.encoding = Some(encoding);
-        let Encoding::Wide { width, is_big_endian } = encoding else {
-            return self.write(&pending[mark..], out);
-        };
-        let units = pending[mark..].chunks_exact(width);
-        self.pending = units.remainder().to_vec();
-        for unit in units {
-            let shift = |code: u32, byte: &u8| (code << 8) | u32::from(*byte);
-            let code = match is_big_endian {
-                true => unit.iter().fold(0, shift),
-                false => unit.iter().rfold(0, shift),
-            };
-            self.write_unit(code, out);
-        }
-    }
-
-    fn write_unit(&mut self, code: u32, out: &mut Vec<u8>) {
-        let code = match (self.high_surrogate.take(), code) {
-            (Some(high), 0xdc00..0xe000) => 0x10000 + ((high - 0xd800) << 10) + (code - 0xdc00),
-            (Some(_), _) => {
-                self.write(&[INVALID], out);
-                code
-            }
-            (None, _) => code,
-        };
-        match char::from_u32(code) {
-            Some(c) => self.write(c.encode_utf8(&mut [0; 4]).as_bytes(), out),
-            None if (0xd800..0xdc00).contains(&code) => self.high_surrogate = Some(code),
-            None => self.write(&[INVALID], out),
-        }
-    }
-
-    fn write(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
-        if !self.is_after_cr && !bytes.contains(&b'\r') {
-            return out.extend_from_slice(bytes);
-        }
-        for &byte in bytes {
-            match byte {
-                b'\n' if self.is_after_cr => {}
-                b'\r' => out.push(b'\n'),
-                byte => out.push(byte),
-            }
-            self.is_after_cr = byte == b'\r';
-        }
     }
 }

@@ -11,6 +11,7 @@ use tracing::debug;
 
 use super::TIMEOUT;
 use super::scan::object_id;
+use crate::domain::decode;
 use crate::domain::results::versions::{Difference, IGNORE_FILE, Scope, Versions};
 use crate::domain::results::{Code, Edit};
 use crate::worktree::Result;
@@ -54,8 +55,8 @@ pub(crate) fn versions_of(states: &[Code], mut scope: Scope, known: &Differences
     scope.row_files = scope.row_files.iter().filter_map(inside).collect();
     let file = root.join(IGNORE_FILE);
     if let Some(Ok(bytes)) = file.is_file().then(|| std::fs::read(file)) {
-        let text = String::from_utf8_lossy(&bytes);
-        scope.ignored = text.trim_start_matches('\u{feff}').lines().map(Into::into).collect();
+        let text = String::from_utf8_lossy_owned(decode::utf8(&bytes));
+        scope.ignored = text.lines().map(Into::into).collect();
     }
 
     let mut differences = HashMap::from([(newest.commit.clone(), Difference::new())]);

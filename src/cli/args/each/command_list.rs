@@ -31,14 +31,15 @@ pub(super) struct CommandList {
 pub(super) fn read(file: &str, shell: &ShellOption) -> Result<CommandList, Failure> {
     let (text, shown) = (read_file(file)?, shown(file));
     let refused = |why: &str| Failure::Refused(format!("{shown}: {why}"));
-    // Text from a chat or a README often keeps its code fence.
-    let is_skipped = |line: &str| {
-        line.is_empty() || line.starts_with('#') || line.starts_with("```") || is_fence(line)
-    };
+    let is_skipped = |line: &str| line.is_empty() || line.starts_with('#');
     let lines = text.lines().map(trimmed).zip(1..).filter(|(line, _)| !is_skipped(line));
     let Some((first, _)) = lines.clone().next() else {
         return Err(refused("it has no commands: write one on each line"));
     };
+    let has_fence = |(line, _): &(&str, usize)| line.starts_with("```") || is_fence(line);
+    if let Some((_, number)) = lines.clone().find(has_fence) {
+        return Err(refused(&format!("line {number} is a Markdown code fence: remove it")));
+    }
     // `{ "$program" && x; }` begins like JSON, but does not parse as it.
     let is_object = is_json(first) && (!first.starts_with("{ ") || first.contains("\":"));
     if is_object || matches!(first, "[" | "{") {
@@ -77,8 +78,7 @@ pub(super) fn read(file: &str, shell: &ShellOption) -> Result<CommandList, Failu
 fn warn_about_script(text: &str, shown: &str) {
     let mut found: BTreeMap<(&str, &str), (usize, &str, usize)> = BTreeMap::new();
     let lines = text.lines().map(trimmed).zip(1..);
-    for (line, number) in lines
-        .filter(|(line, _)| !line.is_empty() && !is_fence(line) && line.len() <= MAX_LINE_BYTES)
+    for (line, number) in lines.filter(|(line, _)| !line.is_empty() && line.len() <= MAX_LINE_BYTES)
     {
         let pasted = || Some(("has a character that is passed as text", pasted_character(line)?));
         if let Some(problem) = ScriptLine::of(line).map(problem).or_else(pasted) {

@@ -1,4 +1,4 @@
-//! The lines of a stream, one at a time, in any encoding and with any line ending. Nothing of a line that is too long is
+//! The lines of a stream, one at a time, in UTF-8 or UTF-16 and with any line ending. Nothing of a line that is too long is
 //! held.
 
 use std::io::{self, BufRead, ErrorKind};
@@ -109,10 +109,7 @@ impl<R: BufRead> Lines<R> {
         self.decoded.clear();
         self.cursor = 0;
         self.has_ended = piece.is_empty();
-        match self.has_ended {
-            true => self.decoder.finish(&mut self.decoded),
-            false => self.decoder.push(piece, &mut self.decoded),
-        }
+        self.decoder.push(piece, self.has_ended, &mut self.decoded);
         let length = piece.len();
         self.reader.consume(length);
         Ok(())

@@ -23,8 +23,8 @@ use leasehold::types::Network;
 use leasehold::{Config, Error, NewTask, Queue, Spec};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use super::lines::Step;
-use super::records::{Record, Records, advised};
+use super::lines::{Lines, Step};
+use super::records::{MAX_ATOMIC_BYTES, Record, Records, advised};
 use super::report::{Position, Refused, Report};
 use crate::cli::args::limits;
 use crate::cli::args::shell::ShellOption;
@@ -45,8 +45,6 @@ use crate::cli::user::user;
 const MAX_TASKS: usize = 4000;
 /// or this many bytes of lines.
 const MAX_BYTES: usize = 4 << 20;
-/// The tasks of one transaction are all in memory at once.
-const MAX_ATOMIC_BYTES: usize = 128 << 20;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct FromOptions {
@@ -83,13 +81,11 @@ impl FromOptions {
         config: Config,
     ) -> Result<ExitCode, Failure> {
         let rules = config.submit_rules();
-        let mut lines = open(source)?;
+        let lines = open(source)?;
         let report = Report::new(source, self.json);
         // Tasks of a file that wait for each other are stored together. A pipe can be read only once.
         let is_file = source != "-" && fs::metadata(source).is_ok_and(|found| found.is_file());
-        let atomic = self.atomic
-            || lines.is_document().map_err(|error| unreadable(source, &error))?
-            || is_file && names_others(source)?;
+        let atomic = self.atomic || lines.is_document() || is_file && names_others(source)?;
         // The line would cover what the user is typing.
         let is_typed = source == "-" && io::stdin().is_terminal();
         let tracker = Tracker::start((!is_typed).then_some("queuing"), Some("queued"));
@@ -131,7 +127,8 @@ fn names_others(source: &str) -> Result<bool, Failure> {
 fn open(source: &str) -> Result<Input, Failure> {
     let file = user().open((source != "-").then_some(source.as_ref()), true);
     let file = file.map_err(|error| unreadable(source, &error))?;
-    Ok(Records::new(BufReader::with_capacity(1 << 16, file), is_ready))
+    let lines = Lines::new(BufReader::with_capacity(1 << 16, file), is_ready);
+    Records::read(lines).map_err(|error| unreadable(source, &error))
 }
 
 /// Whether reading returns at once, with bytes or the end.
