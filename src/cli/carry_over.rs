@@ -40,7 +40,7 @@ impl GivenOptions {
     /// Reads the arguments of `leasehold worker`. `command` is the whole program.
     pub(crate) fn read(command: &Command, mut words: Vec<String>) -> Result<GivenOptions, Failure> {
         words.insert(0, "worker".into());
-        let (matches, _) = arguments::parse(command, &words)
+        let matches = arguments::parse(command, &words)
             .map_err(|error| Failure::WrongWord(usage::explain(&error, &words, command)))?;
         let matches = matches.subcommand_matches("worker").unwrap_or(&matches);
         let mut options = BTreeMap::new();

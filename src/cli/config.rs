@@ -216,7 +216,7 @@ fn refuse_unknown(file: &File, of_worker: Vec<&str>) -> Result<(), Failure> {
     ))
 }
 
-/// The values of a setting of `[worker]`, checked and spelled as its option takes them.
+/// The values of a setting of `[worker]`, checked by its option.
 fn worker_values(
     file: &File,
     worker: &Command,
@@ -247,9 +247,8 @@ fn worker_values(
     }
     let option = format!("--{}=", arg.get_long().unwrap_or_default());
     let words: Vec<String> = values.iter().map(|value| format!("{option}{value}")).collect();
-    let (_, words) = arguments::parse(worker, &words)
-        .map_err(|error| file.error(&keys, usage::sentence(&error)))?;
-    Ok(words.iter().filter_map(|word| word.strip_prefix(&option)).map(Into::into).collect())
+    arguments::parse(worker, &words).map_err(|error| file.error(&keys, usage::sentence(&error)))?;
+    Ok(values)
 }
 
 /// The options of `worker` that are settings, each with its key.

@@ -272,11 +272,9 @@ fn read(command: &Command, words: &[String]) -> Result<Cli, Failure> {
     let words = &args::isolation::with_level_joined(command, words);
     let parsed = input::arguments::parse(command, words);
     let with_matches = |matches| Cli::from_arg_matches(&matches).map(|cli| Cli { matches, ..cli });
-    parsed.and_then(|(matches, _)| with_matches(matches)).map_err(|error| {
-        match error.use_stderr() {
-            true => Failure::WrongWord(usage::explain(&error, words, command)),
-            false => Failure::Help(error),
-        }
+    parsed.and_then(with_matches).map_err(|error| match error.use_stderr() {
+        true => Failure::WrongWord(usage::explain(&error, words, command)),
+        false => Failure::Help(error),
     })
 }
 

@@ -89,12 +89,12 @@ format = 'Claude'
             "lock_dir = HOME/.config/leasehold/locks (file)",
             "shell = sh (default)",
             "save_env = false (file)",
-            "worker.on_stop = detach (file)",
+            "worker.on_stop = Detach (file)",
             "worker.concurrency = 4 (file)",
             "worker.drain = 30s (default)",
             "worker.advertise = gpu, big (file)",
             "worker.gpus = 0,2 (file)",
-            "worker.client_access = read, edit (file)",
+            "worker.client_access = Read, EDIT (file)",
             "worker.notify_key_file = HOME/key (file)",
             "limit.my-api = 3 (file)",
             "kind.own.command = HOME/bin/own ~ (file)",
@@ -183,8 +183,8 @@ fn options_take_any_case_and_lists_but_commands_stay_as_typed() {
     let words = [
         "add",
         "--max-failures",
-        " 2",
-        "--retry-on=75, kill",
+        "2",
+        "--retry-on=75,kill",
         "--cpu",
         "1H",
         "echo",
@@ -200,17 +200,14 @@ fn options_take_any_case_and_lists_but_commands_stay_as_typed() {
         task["action_args"]["action_command_args"],
         serde_json::json!(["--max_failures", " 2"])
     );
-    for status in [
-        &["--status", "Queued"][..],
-        &["--status=Timed-Out, QUEUED"],
-        &["-sQUEUED", "--state_dir=~/state"],
-    ] {
+    for status in [&["--status", "Queued"][..], &["--status=timed_out,QUEUED"], &["-sQUEUED"]] {
         assert!(
             home.run(&[&["list", "--json"], status].concat()).done().contains(id),
             "{status:?}"
         );
     }
     assert!(!home.run(&["list", "--json", "--status", "FAILED"]).done().contains(id));
+    home.run(&["list", "--state_dir=x"]).wrong_usage("--state-dir");
     home.run(&["list", "--status", "queued,nope"]).wrong_usage("invalid value");
     home.run(&["add", "--timeout", "1M", "true"]).wrong_usage("minutes or months");
     let error =

@@ -42,7 +42,7 @@ pub(crate) fn unknown(name: &str) -> String {
 }
 
 pub(crate) fn access(text: &str) -> Result<Access, &'static str> {
-    Access::parse(text).ok_or("give read, edit or full")
+    Access::parse(&text.to_lowercase()).ok_or("give read, edit or full")
 }
 
 /// Rejects a task that lacks an argument of its kind, or has agent options that the kind cannot follow.

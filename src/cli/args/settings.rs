@@ -425,11 +425,11 @@ struct RetryOptions {
     #[arg(long, value_name = "DURATION", value_parser = seconds, requires = "max_failures")]
     backoff_cap: Option<f64>,
     /// Retry only after this exit code, or signal such as SIGKILL. Can be repeated [default: all]
-    #[arg(long, value_name = "CODE|SIGNAL", allow_negative_numbers = true, value_parser = notation::end, requires = "max_failures")]
+    #[arg(long, value_name = "CODE|SIGNAL", value_delimiter = ',', allow_negative_numbers = true, value_parser = notation::end, requires = "max_failures")]
     #[serde(skip)]
     retry_on: Vec<i32>,
     /// Never retry after this exit code or signal. Can be repeated
-    #[arg(long = "final", value_name = "CODE|SIGNAL", allow_negative_numbers = true, value_parser = notation::end, requires = "max_failures")]
+    #[arg(long = "final", value_name = "CODE|SIGNAL", value_delimiter = ',', allow_negative_numbers = true, value_parser = notation::end, requires = "max_failures")]
     #[serde(skip)]
     never: Vec<i32>,
 }

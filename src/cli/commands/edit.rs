@@ -48,7 +48,7 @@ pub(crate) struct Edit {
     #[arg(value_name = "TASK", required = true)]
     tasks: Vec<String>,
     /// Only tasks that are queued, retry_wait or waiting_dependency. Can be repeated
-    #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true)]
+    #[arg(long = "status", value_name = "STATUS", value_delimiter = ',', value_parser = list::status(), hide_possible_values = true)]
     statuses: Vec<Status>,
     #[command(flatten)]
     rows: WhereOption,

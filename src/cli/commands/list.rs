@@ -60,7 +60,7 @@ pub(crate) struct List {
     #[arg(value_name = "TASK")]
     tasks: Vec<String>,
     /// Only tasks with this status. Can be repeated
-    #[arg(long = "status", short, value_name = "STATUS", value_parser = status())]
+    #[arg(long = "status", short, value_name = "STATUS", value_delimiter = ',', value_parser = status())]
     statuses: Vec<Status>,
     /// Only the tasks behind one count of the overview
     ///
@@ -216,12 +216,12 @@ const COST: [&str; 4] = ["input_tokens", "output_tokens", "cost_usd", "is_cost_p
 /// A status by its word.
 pub(crate) fn status() -> impl TypedValueParser<Value = Status> {
     PossibleValuesParser::new(Status::ALL.map(Status::as_str))
-        .try_map(|name| Status::parse(&name).ok_or("no such status"))
+        .try_map(|name| Status::parse(&name.to_lowercase()).ok_or("no such status"))
 }
 
 fn group() -> impl TypedValueParser<Value = TaskGroup> {
     PossibleValuesParser::new(TaskGroup::ALL.iter().map(|group| group.as_str()))
-        .try_map(|name| TaskGroup::parse(&name).ok_or("no such group"))
+        .try_map(|name| TaskGroup::parse(&name.to_lowercase()).ok_or("no such group"))
 }
 
 impl List {

@@ -63,7 +63,7 @@ pub(crate) struct Log {
     #[arg(value_name = "TASK")]
     task: Option<String>,
     /// Of a batch, only the tasks with this status. Can be repeated
-    #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true, requires = "task")]
+    #[arg(long = "status", value_name = "STATUS", value_delimiter = ',', value_parser = list::status(), hide_possible_values = true, requires = "task")]
     statuses: Vec<Status>,
     /// Wait for the task to start, and follow it until it ends
     #[arg(long, short)]

@@ -118,7 +118,7 @@ const COLUMNS: &[Column<Notification>] = &[
 
 fn status() -> impl TypedValueParser<Value = DispatchStatus> {
     PossibleValuesParser::new(DispatchStatus::ALL.map(DispatchStatus::as_str))
-        .try_map(|name| DispatchStatus::parse(&name).ok_or("no such status"))
+        .try_map(|name| DispatchStatus::parse(&name.to_lowercase()).ok_or("no such status"))
 }
 
 impl Notifications {

@@ -59,7 +59,7 @@ pub(crate) struct Prune {
     #[arg(long, value_name = "DURATION", value_parser = age)]
     older_than: Option<Age>,
     /// Only tasks that are completed, failed, timed_out, skipped or cancelled. Can be repeated
-    #[arg(long = "status", value_name = "STATUS", value_parser = list::status(), hide_possible_values = true)]
+    #[arg(long = "status", value_name = "STATUS", value_delimiter = ',', value_parser = list::status(), hide_possible_values = true)]
     statuses: Vec<Status>,
     #[command(flatten)]
     submitter: SubmitterOption,

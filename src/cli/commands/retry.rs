@@ -80,7 +80,7 @@ pub(crate) struct Retry {
     #[arg(long, value_name = "SIZE", value_parser = parse_memory)]
     mem: Option<u64>,
     /// Only tasks with this status that were not retried yet. Can be repeated
-    #[arg(long = "status", value_name = "STATUS", value_parser = list::status())]
+    #[arg(long = "status", value_name = "STATUS", value_delimiter = ',', value_parser = list::status())]
     statuses: Vec<Status>,
     #[command(flatten)]
     rows: WhereOption,

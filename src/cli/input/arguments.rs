@@ -1,4 +1,4 @@
-//! Makes every option tolerate how people type: `~` in paths, letter case, blanks, comma lists, `_` for `-`.
+//! Makes every option tolerate how people type: `~` in paths, letter case in choices, blanks in lists.
 
 use std::any::TypeId;
 use std::path::PathBuf;
@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::builder::{
     NonEmptyStringValueParser, PathBufValueParser, StringValueParser, TypedValueParser,
 };
-use clap::error::{ContextKind, ContextValue, Error, ErrorKind};
+use clap::error::{ContextKind, ContextValue, Error};
 use clap::{Arg, ArgMatches, Command};
 use leasehold::internal::domain::nearest::nearest;
 use leasehold::internal::domain::notation::{self, excerpt};
@@ -31,7 +31,8 @@ fn with_parser(arg: Arg) -> Arg {
         return arg.value_parser(notation::whole_seconds);
     }
     if of_value != TypeId::of::<String>() {
-        return arg;
+        let is_choice = arg.get_action().takes_values() && !arg.get_possible_values().is_empty();
+        return arg.ignore_case(is_choice);
     }
     match name.split('|').next() {
         Some("DIR" | "FILE" | "PATH") => arg.value_parser(expand_text),
@@ -59,110 +60,18 @@ fn log_filter(text: &str) -> Result<String, String> {
     }
 }
 
-/// Parses the arguments that follow the program's name. Also returns them as they were understood.
-///
-/// Only an argument that clap rejects is respelled, so the text of a command or a prompt never changes.
-pub(crate) fn parse(
-    command: &Command,
-    words: &[String],
-) -> Result<(ArgMatches, Vec<String>), Error> {
-    let mut words = words.to_vec();
-    loop {
-        match command
-            .clone()
-            .no_binary_name(true)
-            .bin_name("leasehold")
-            .try_get_matches_from(&words)
-        {
-            Ok(matches) => return Ok((matches, words)),
-            Err(error) => match respelled(command, &error, &words) {
-                Some(better) => words = better,
-                None => return Err(shortened(error)),
-            },
-        }
-    }
-}
-
-fn context(error: &Error, kind: ContextKind) -> Option<&str> {
-    match error.get(kind)? {
-        ContextValue::String(text) => Some(text),
-        _ => None,
-    }
-}
-
-/// The arguments with the rejected one corrected, if another spelling of it is valid.
-fn respelled(command: &Command, error: &Error, words: &[String]) -> Option<Vec<String>> {
-    let long = context(error, ContextKind::InvalidArg)?.split([' ', '=']).next()?;
-    let long = long.strip_prefix("--")?;
-    let verb = words.iter().fold(command, |verb, word| verb.find_subcommand(word).unwrap_or(verb));
-    let find = |long: &str| verb.get_arguments().find(|arg| arg.get_long() == Some(long));
-    let mut words = words.to_vec();
-    match error.kind() {
-        ErrorKind::UnknownArgument => {
-            let known = find(&long.to_lowercase().replace('_', "-"))?.get_long()?;
-            let typed = format!("--{long}");
-            let word = words.iter_mut().find(|word| word.split('=').next() == Some(&typed))?;
-            word.replace_range(2..typed.len(), known);
-            (known != long).then_some(words)
-        }
-        ErrorKind::InvalidValue | ErrorKind::ValueValidation => {
-            let (arg, rejected) = (find(long)?, context(error, ContextKind::InvalidValue)?);
-            let (range, given) = (0..words.len()).find_map(|index| {
-                let (length, value) = value_at(arg, &words[index..])?;
-                let is_it = value == rejected || value.split(',').any(|item| item == rejected);
-                is_it.then_some((index..index + length, value))
-            })?;
-            let values = respelled_values(arg, given)?;
-            words.splice(range, values.iter().map(|value| format!("--{long}={value}")));
-            Some(words)
-        }
-        _ => None,
-    }
-}
-
-/// If `words` begin with this option, returns how many of them it takes, and its value.
-fn value_at<'a>(arg: &Arg, words: &'a [String]) -> Option<(usize, &'a str)> {
-    let first = words.first()?;
-    let long = first.strip_prefix("--").and_then(|rest| rest.strip_prefix(arg.get_long()?));
-    let short = || first.strip_prefix('-')?.strip_prefix(arg.get_short()?);
-    match (long, long.or_else(short)?) {
-        (_, "") => Some((2, words.get(1)?)),
-        (Some(_), rest) => Some((1, rest.strip_prefix('=')?)),
-        (None, rest) => Some((1, rest.strip_prefix('=').unwrap_or(rest))),
-    }
-}
-
-fn respelled_values(arg: &Arg, given: &str) -> Option<Vec<String>> {
-    let choices = arg.get_possible_values();
-    let is_list = matches!(arg.get_action(), clap::ArgAction::Append);
-    let items: Vec<&str> = if is_list { given.split(',').collect() } else { vec![given] };
-    let alone = Arg::new("value").long("value").value_parser(arg.get_value_parser().clone());
-    let alone = Command::new("leasehold").no_binary_name(true).arg(alone);
-    let is_valid =
-        |value: &String| alone.clone().try_get_matches_from([format!("--value={value}")]).is_ok();
-    let plain = |text: &str| text.to_lowercase().replace(['-', ' '], "_");
-    let respell = |item: &str| {
-        let choice = choices.iter().find(|choice| plain(choice.get_name()) == plain(item));
-        // Case can matter beside a number: 1M is not 1m.
-        let is_word = !item.contains(|c: char| c.is_ascii_digit());
-        let spellings = [
-            Some(item.to_owned()),
-            choice.map(|choice| choice.get_name().to_owned()),
-            is_word.then(|| item.to_lowercase()),
-        ];
-        spellings.into_iter().flatten().find(is_valid)
-    };
-    let items = items.into_iter().map(str::trim).filter(|item| !item.is_empty());
-    let values: Vec<String> = items.map(respell).collect::<Option<_>>()?;
-    (!values.is_empty() && values != [given]).then_some(values)
+/// Parses the arguments that follow the program's name.
+pub(crate) fn parse(command: &Command, words: &[String]) -> Result<ArgMatches, Error> {
+    let command = command.clone().no_binary_name(true).bin_name("leasehold");
+    command.try_get_matches_from(words).map_err(shortened)
 }
 
 /// Keeps clap from echoing a huge argument.
 fn shortened(mut error: Error) -> Error {
     for kind in [ContextKind::InvalidValue, ContextKind::InvalidArg, ContextKind::InvalidSubcommand]
     {
-        if let Some(short) = context(&error, kind).map(excerpt) {
-            error.insert(kind, ContextValue::String(short));
+        if let Some(ContextValue::String(text)) = error.get(kind) {
+            error.insert(kind, ContextValue::String(excerpt(text)));
         }
     }
     error
