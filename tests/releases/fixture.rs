@@ -18,15 +18,20 @@ pub struct Fixture {
     pub expected: Value,
 }
 
-fn recorded() -> PathBuf {
+pub fn recorded() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/releases/recorded")
+}
+
+pub fn releases() -> Vec<String> {
+    let directories = fs::read_dir(recorded()).unwrap();
+    directories.map(|release| release.unwrap().file_name().into_string().unwrap()).collect()
 }
 
 /// Runs `test` on the store of each release and engine.
 pub fn on_all(test: impl Fn(&Fixture) + Sync) {
     std::thread::scope(|scope| {
-        for release in fs::read_dir(recorded()).unwrap() {
-            let (name, test) = (release.unwrap().file_name().into_string().unwrap(), &test);
+        for name in releases() {
+            let test = &test;
             std::thread::Builder::new()
                 .name(name.clone())
                 .spawn_scoped(scope, move || on_release(&name, test))
@@ -105,13 +110,16 @@ impl Fixture {
                 shell(r#"psql -qX1 -v ON_ERROR_STOP=1 -f dump.sql "$LEASEHOLD_STORE""#);
             }
         }
-        let site = format!("{}-site", engine.name());
-        if source.join(&site).exists() {
-            shell(&format!(
-                r#"git init -qb main site; cd site; git remote add origin "$(dirname "$PWD")/site.git"
-                git fast-import --quiet <"$0/{site}/commits"; git reset -q --hard
-                cp -r "$0/{site}/logs" .git; chmod -R u+w .git"#
-            ));
+        for name in ["site", "shop"] {
+            let saved = format!("{}-{name}", engine.name());
+            if source.join(&saved).exists() {
+                shell(&format!(
+                    r#"git init -qb main {name}; cd {name}; git remote add origin "$PWD.git"
+                    git config user.name t; git config user.email t@example.com
+                    git fast-import --quiet <"$0/{saved}/commits"; git reset -q --hard
+                    cp -r "$0/{saved}/logs" .git; chmod -R u+w .git"#
+                ));
+            }
         }
         let expected =
             serde_json::from_str::<Value>(&read("expected.json")).unwrap()[engine.name()].take();

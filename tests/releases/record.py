@@ -223,8 +223,10 @@ def record_stores(program: str | Path, directory: Path) -> None:
         with Home(program, engine) as home:
             expected[engine] = fill_store(home)
             save_store(home, directory)
-            for name in ("site", "shop"):
-                save_repository(home, name, directory)
+            save_repository(home, "site", directory)
+            # On PostgreSQL, its pending merge waits for the host that has recorded it.
+            if engine == "sqlite":
+                save_repository(home, "shop", directory)
     write_json(directory / "expected.json", expected)
 
 

@@ -1,6 +1,7 @@
 //! Everything that a release has stored is there before and after the migration.
 
 use std::fs;
+use std::path::Path;
 
 use leasehold::internal::domain::event::EventId;
 use serde_json::{Value, json};
@@ -8,8 +9,11 @@ use testkit::places::{Engine, Place};
 use testkit::polling::{check, until};
 
 use crate::releases::fixture::{
-    FORMAT_1, FORMAT_2, Fixture, on_all, on_release, output_of, schema, texts,
+    FORMAT_1, FORMAT_2, Fixture, on_all, on_release, output_of, recorded, releases, schema, texts,
 };
+
+/// A second store of format 1. It has keys with all options of that release, and the attempts of a killed worker.
+const FORMAT_1_MORE: &str = "c796925/keys-and-crash";
 
 /// Objects may have more fields than expected.
 fn assert_has(found: &Value, expected: &Value) {
@@ -118,6 +122,38 @@ fn without_elapsed_time(mut answer: Value) -> Value {
 }
 
 #[test]
+fn every_format_has_a_recorded_store_on_both_engines() {
+    let page = include_str!("../../docs/reference/compatibility.md");
+    let (_, table) = page.split_once("## Store formats").unwrap();
+    let migrations = Path::new(env!("CARGO_MANIFEST_DIR")).join("migrations/sqlite");
+    let names = fs::read_dir(migrations).unwrap().map(|entry| entry.unwrap().file_name());
+    let mut names = Vec::from_iter(names.map(|name| name.into_string().unwrap()));
+    names.sort();
+    // A name such as 2027-01-05-000026_provenance has the version 20270105000026.
+    let version = |name: &str| name.split('_').next().unwrap().replace('-', "");
+    let ends_format = |name: &&String| table.contains(&format!("`{}`", &name[11..]));
+    let formats = Vec::from_iter(names.iter().filter(ends_format));
+    assert_eq!(formats.last().copied(), names.last(), "add a row under \"Store formats\"");
+
+    for engine in [Engine::Sqlite, Engine::Postgres] {
+        let dumps = Vec::from_iter(releases().iter().map(|release| {
+            fs::read_to_string(recorded().join(release).join(format!("{}.sql", engine.name())))
+                .unwrap()
+        }));
+        let found = Vec::from_iter(
+            dumps.iter().map(|dump| names.iter().rfind(|name| dump.contains(&version(name)))),
+        );
+        assert!(found.contains(&None), "format 1 has no store on {engine:?}");
+        for &format in &formats {
+            assert!(
+                found.contains(&Some(format)),
+                "no store on {engine:?} ends with {format}; run `tests/releases/record.py --stores-only VERSION`"
+            );
+        }
+    }
+}
+
+#[test]
 fn readers_see_the_same_before_and_after_the_migration() {
     on_all(|store| {
         let unmigrated = schema(&store.place);
@@ -211,8 +247,38 @@ fn a_new_worker_finishes_the_stored_tasks() {
             let shown = output_of(git.args(["-C", "site", "show", "leasehold/page:page"]));
             assert_eq!(shown, "unpushed");
         }
+        if store.file("shop").exists() {
+            store.run(&["wait", store.id("merge")]);
+            store.run(&["merge", "--wait", store.id("discarded")]);
+            let mut git = store.place.command("git");
+            git.args(["-C", "shop", "show", "leasehold-merged/main:README"]);
+            assert_eq!(output_of(git.arg("leasehold-merged/main:broken")), "the");
+        }
         store.run(&["verify"]);
     });
+}
+
+#[test]
+fn keys_of_format_1_match_for_every_option() {
+    on_release(FORMAT_1_MORE, |store| {
+        fs::write(store.file("input"), "text").unwrap();
+        let submits = store.expected["submits"].as_object().unwrap();
+        assert_eq!(submits.len(), 7);
+        for (id, line) in submits {
+            let words = Vec::from_iter(line.as_array().unwrap().iter().filter_map(Value::as_str));
+            assert_eq!(store.run(&words), *id, "{line}");
+        }
+    });
+}
+
+#[test]
+fn an_attempt_of_format_1_that_ended_after_its_worker_counts_unless_it_lacks_its_check() {
+    let store = Fixture::load(FORMAT_1_MORE, Engine::Sqlite);
+    store.run(&["worker", "--until-empty"]);
+    for (role, status, attempts) in [("ended", "completed", 1), ("unchecked", "failed", 2)] {
+        let task = store.json(&["show", store.id(role)]);
+        assert_has(&task, &json!({ "status": status, "lease_attempts": attempts }));
+    }
 }
 
 #[test]

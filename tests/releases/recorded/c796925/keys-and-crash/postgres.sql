@@ -1,0 +1,955 @@
+--
+-- PostgreSQL database dump
+--
+
+
+-- Dumped from database version 15.20 (Debian 15.20-0+deb12u1)
+-- Dumped by pg_dump version 15.20 (Debian 15.20-0+deb12u1)
+
+SET statement_timeout = 0;
+SET lock_timeout = 0;
+SET idle_in_transaction_session_timeout = 0;
+SET client_encoding = 'UTF8';
+SET standard_conforming_strings = on;
+SELECT pg_catalog.set_config('search_path', '', false);
+SET check_function_bodies = false;
+SET xmloption = content;
+SET client_min_messages = warning;
+SET row_security = off;
+
+--
+-- Name: leasehold_add_event_of_change(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.leasehold_add_event_of_change() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  INSERT INTO leasehold_events (stamp, created_at, run_id, fact_id)
+  VALUES (greatest(pg_current_xact_id()::text::bigint, pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1)
+            + leasehold_event_offset(),
+          NEW.created_at, NEW.entity_id, NEW.id);
+  RETURN NULL;
+END
+$$;
+
+
+--
+-- Name: leasehold_add_event_of_run(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.leasehold_add_event_of_run() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  INSERT INTO leasehold_events (stamp, created_at, run_id, status)
+  VALUES (greatest(pg_current_xact_id()::text::bigint, pg_snapshot_xmax(pg_current_snapshot())::text::bigint - 1)
+            + leasehold_event_offset(),
+          NEW.created_at, NEW.id, NEW.status);
+  RETURN NULL;
+END
+$$;
+
+
+--
+-- Name: leasehold_event_offset(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.leasehold_event_offset() RETURNS bigint
+    LANGUAGE sql IMMUTABLE
+    AS $$SELECT 0::bigint$$;
+
+
+--
+-- Name: leasehold_refuse_terminal_change(); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.leasehold_refuse_terminal_change() RETURNS trigger
+    LANGUAGE plpgsql
+    AS $$
+BEGIN
+  RAISE EXCEPTION 'a terminal run never changes' USING ERRCODE = 'check_violation';
+END
+$$;
+
+
+SET default_tablespace = '';
+
+SET default_table_access_method = heap;
+
+--
+-- Name: __diesel_schema_migrations; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.__diesel_schema_migrations (
+    version character varying(50) NOT NULL,
+    run_on timestamp without time zone DEFAULT CURRENT_TIMESTAMP NOT NULL
+);
+
+
+--
+-- Name: dispatch_outbox; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.dispatch_outbox (
+    id text NOT NULL COLLATE pg_catalog."C",
+    kind text NOT NULL,
+    deliver_to text NOT NULL,
+    payload json NOT NULL,
+    dedup_key text COLLATE pg_catalog."C",
+    status text DEFAULT 'pending'::text NOT NULL,
+    attempt integer DEFAULT 0 NOT NULL,
+    max_attempts integer DEFAULT 8 NOT NULL,
+    next_attempt_at double precision NOT NULL,
+    ack_required integer DEFAULT 0 NOT NULL,
+    ack_token text,
+    session_id text COLLATE pg_catalog."C",
+    schedule_run_id text COLLATE pg_catalog."C",
+    last_error text,
+    created_at double precision NOT NULL,
+    expires_at double precision,
+    updated_at double precision,
+    CONSTRAINT ck_dispatch_outbox_status CHECK ((status = ANY (ARRAY['pending'::text, 'delivering'::text, 'delivered'::text, 'acked'::text, 'dead_letter'::text, 'expired'::text])))
+);
+
+
+--
+-- Name: invocations; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.invocations (
+    id text NOT NULL COLLATE pg_catalog."C"
+);
+
+
+--
+-- Name: leasehold_adapters; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_adapters (
+    worker_id text NOT NULL COLLATE pg_catalog."C",
+    kinds json NOT NULL
+);
+
+
+--
+-- Name: leasehold_attempts; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_attempts (
+    run_id text NOT NULL COLLATE pg_catalog."C",
+    epoch integer NOT NULL,
+    owner text NOT NULL,
+    ended_at double precision NOT NULL,
+    ended_by text NOT NULL,
+    exit_code integer,
+    signal integer,
+    core_dumped integer,
+    user_seconds double precision,
+    system_seconds double precision,
+    max_rss_kib bigint,
+    leftovers integer
+);
+
+
+--
+-- Name: leasehold_dispatch_keys; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_dispatch_keys (
+    dispatch_id text NOT NULL COLLATE pg_catalog."C",
+    key text NOT NULL COLLATE pg_catalog."C",
+    content_hash text NOT NULL,
+    fact_id text NOT NULL,
+    previous_status text NOT NULL,
+    status text NOT NULL,
+    created_at double precision NOT NULL
+);
+
+
+--
+-- Name: leasehold_events; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_events (
+    number bigint NOT NULL,
+    stamp bigint NOT NULL,
+    created_at double precision NOT NULL,
+    run_id text NOT NULL COLLATE pg_catalog."C",
+    status text,
+    fact_id text COLLATE pg_catalog."C"
+);
+
+
+--
+-- Name: leasehold_events_number_seq; Type: SEQUENCE; Schema: public; Owner: -
+--
+
+ALTER TABLE public.leasehold_events ALTER COLUMN number ADD GENERATED BY DEFAULT AS IDENTITY (
+    SEQUENCE NAME public.leasehold_events_number_seq
+    START WITH 1
+    INCREMENT BY 1
+    NO MINVALUE
+    NO MAXVALUE
+    CACHE 1
+);
+
+
+--
+-- Name: leasehold_keys; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_keys (
+    key text NOT NULL COLLATE pg_catalog."C",
+    payload_hash text NOT NULL,
+    run_id text NOT NULL COLLATE pg_catalog."C",
+    created_at double precision NOT NULL
+);
+
+
+--
+-- Name: leasehold_meta; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_meta (
+    key text NOT NULL,
+    value text NOT NULL
+);
+
+
+--
+-- Name: leasehold_pauses; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_pauses (
+    scope text NOT NULL,
+    value text NOT NULL COLLATE pg_catalog."C",
+    since double precision NOT NULL,
+    source text NOT NULL,
+    actor text NOT NULL,
+    reason text,
+    CONSTRAINT leasehold_pauses_scope_check CHECK ((scope = ANY (ARRAY['queue'::text, 'kind'::text, 'target'::text])))
+);
+
+
+--
+-- Name: leasehold_runs; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_runs (
+    run_id text NOT NULL COLLATE pg_catalog."C",
+    settings json,
+    stdin bytea,
+    cancel_requested_at double precision,
+    cancel_source text,
+    cancel_actor text,
+    lease_expiries integer DEFAULT 0 NOT NULL,
+    wake_at double precision,
+    expires_at double precision,
+    failures integer DEFAULT 0 NOT NULL
+);
+
+
+--
+-- Name: leasehold_steps; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_steps (
+    run_id text NOT NULL COLLATE pg_catalog."C",
+    step integer NOT NULL,
+    name text,
+    kind text NOT NULL,
+    epoch integer NOT NULL,
+    begun_at double precision NOT NULL,
+    ended_at double precision,
+    exit_code integer
+);
+
+
+--
+-- Name: leasehold_transition_keys; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.leasehold_transition_keys (
+    run_id text NOT NULL COLLATE pg_catalog."C",
+    key text NOT NULL COLLATE pg_catalog."C",
+    content_hash text NOT NULL,
+    fact_id text NOT NULL,
+    event_id text NOT NULL,
+    previous_status text NOT NULL,
+    status text NOT NULL,
+    created_at double precision NOT NULL
+);
+
+
+--
+-- Name: schedule_runs; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.schedule_runs (
+    id text NOT NULL COLLATE pg_catalog."C",
+    schedule_id text COLLATE pg_catalog."C",
+    invocation_id text COLLATE pg_catalog."C",
+    trigger_context json NOT NULL,
+    action_kind text NOT NULL,
+    action_args json NOT NULL,
+    status text DEFAULT 'running'::text NOT NULL,
+    exit_code integer,
+    chain_parent_id text COLLATE pg_catalog."C",
+    chain_depth integer DEFAULT 0 NOT NULL,
+    fired_at double precision NOT NULL,
+    ended_at double precision,
+    error_detail text,
+    created_at double precision NOT NULL,
+    updated_at double precision,
+    status_reason_code text,
+    status_reason_summary text,
+    status_evidence_refs json,
+    queued_at double precision,
+    leased_by text,
+    lease_expires_at double precision,
+    concurrency_key text,
+    lease_attempts integer DEFAULT 0 NOT NULL,
+    required_capabilities json,
+    execution_target text,
+    library_ref text,
+    library_content_hash text,
+    CONSTRAINT schedule_runs_lease_expires_at_check CHECK (((lease_expires_at >= ('-179769313486231570000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000'::numeric)::double precision) AND (lease_expires_at <= ('179769313486231570000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000'::numeric)::double precision))),
+    CONSTRAINT schedule_runs_status_check CHECK ((status = ANY (ARRAY['queued'::text, 'waiting_dependency'::text, 'running'::text, 'retry_wait'::text, 'completed'::text, 'failed'::text, 'timed_out'::text, 'skipped'::text, 'cancelled'::text])))
+);
+
+
+--
+-- Name: schedules; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.schedules (
+    id text NOT NULL COLLATE pg_catalog."C"
+);
+
+
+--
+-- Name: schema_meta; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.schema_meta (
+    key text NOT NULL,
+    value text NOT NULL
+);
+
+
+--
+-- Name: status_transitions; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.status_transitions (
+    id text NOT NULL COLLATE pg_catalog."C",
+    entity_type text NOT NULL,
+    entity_id text NOT NULL COLLATE pg_catalog."C",
+    previous_status text,
+    status text NOT NULL,
+    reason_code text NOT NULL,
+    reason_summary text,
+    evidence_refs json,
+    source text NOT NULL,
+    actor text,
+    created_at double precision NOT NULL,
+    metadata json
+);
+
+
+--
+-- Name: workers; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.workers (
+    worker_id text NOT NULL COLLATE pg_catalog."C",
+    advertised_capabilities json DEFAULT '[]'::json NOT NULL,
+    execution_targets json DEFAULT '[]'::json NOT NULL,
+    last_heartbeat_at double precision NOT NULL,
+    leased_run_id text COLLATE pg_catalog."C"
+);
+
+
+--
+-- Data for Name: __diesel_schema_migrations; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.__diesel_schema_migrations (version, run_on) FROM stdin;
+20261130000001	2027-01-09 09:59:10.554772
+20261130000002	2027-01-09 09:59:10.554772
+20261130000003	2027-01-09 09:59:10.554772
+20261130000004	2027-01-09 09:59:10.554772
+20261130000005	2027-01-09 09:59:10.554772
+20261130000007	2027-01-09 09:59:10.554772
+20261130000008	2027-01-09 09:59:10.554772
+20261130000009	2027-01-09 09:59:10.554772
+20261130000010	2027-01-09 09:59:10.554772
+20261130000011	2027-01-09 09:59:10.554772
+20261130000012	2027-01-09 09:59:10.554772
+20261130000013	2027-01-09 09:59:10.554772
+\.
+
+
+--
+-- Data for Name: dispatch_outbox; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.dispatch_outbox (id, kind, deliver_to, payload, dedup_key, status, attempt, max_attempts, next_attempt_at, ack_required, ack_token, session_id, schedule_run_id, last_error, created_at, expires_at, updated_at) FROM stdin;
+01a2f9e3472a7394aca16cfa85076b08	leasehold.task_ended	command:tell	{"type": "leasehold.task_ended", "event": "01a2f9e3472a7394aca16cfa85076b08", "timestamp": "2027-01-09T09:59:11.402Z", "data": {"run_id": "3d5a31e4-cb44-4823-91cb-1e1811f9ac05", "kind": "command", "status": "cancelled", "reason_code": "run.cancelled.orchestrator", "exit_code": null, "attempts": 0, "created_at": 1799488750.8975313, "ended_at": 1799488751.402075}}	leasehold.task_ended:3d5a31e4-cb44-4823-91cb-1e1811f9ac05	pending	0	12	11799488751.411034	0	\N	\N	3d5a31e4-cb44-4823-91cb-1e1811f9ac05	\N	1799488751.402075	1799492351.402075	1799488751.402075
+\.
+
+
+--
+-- Data for Name: invocations; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.invocations (id) FROM stdin;
+\.
+
+
+--
+-- Data for Name: leasehold_adapters; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_adapters (worker_id, kinds) FROM stdin;
+\.
+
+
+--
+-- Data for Name: leasehold_attempts; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_attempts (run_id, epoch, owner, ended_at, ended_by, exit_code, signal, core_dumped, user_seconds, system_seconds, max_rss_kib, leftovers) FROM stdin;
+\.
+
+
+--
+-- Data for Name: leasehold_dispatch_keys; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_dispatch_keys (dispatch_id, key, content_hash, fact_id, previous_status, status, created_at) FROM stdin;
+\.
+
+
+--
+-- Data for Name: leasehold_events; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_events (number, stamp, created_at, run_id, status, fact_id) FROM stdin;
+1	2793	1799488750.7217479	45b4b385-2c18-4ff9-9b1b-f00eb8621295	queued	\N
+2	2794	1799488750.7743306	d6e99209-151e-4ab7-8f2f-3b7c6098f63a	queued	\N
+3	2794	1799488750.7743306	d6e99209-151e-4ab7-8f2f-3b7c6098f63a	\N	01a2f9e344b6720cb410b84f08ecd2e3
+4	2795	1799488750.8290377	13e713c0-10ac-4e94-ae2f-5c9d9e8562dd	queued	\N
+5	2796	1799488750.8975313	3d5a31e4-cb44-4823-91cb-1e1811f9ac05	queued	\N
+6	2797	1799488750.9539099	c2b7de22-e720-466a-ab26-42e6fd0466f2	queued	\N
+7	2798	1799488751.012079	e46a3a68-9aeb-4f80-9084-6eef7e996dd8	queued	\N
+8	2799	1799488751.0935543	13e713c0-10ac-4e94-ae2f-5c9d9e8562dd	\N	01a2f9e345f57429a5f24609fb93b40c
+9	2800	1799488751.1791983	d0f9075b-40f7-4f9d-b1d2-ab28118b798c	queued	\N
+10	2801	1799488751.2483664	45b4b385-2c18-4ff9-9b1b-f00eb8621295	\N	01a2f9e346907532817132be10117b10
+11	2802	1799488751.3284435	d6e99209-151e-4ab7-8f2f-3b7c6098f63a	\N	01a2f9e346e072ddacfbc6498fde06cf
+12	2803	1799488751.402075	3d5a31e4-cb44-4823-91cb-1e1811f9ac05	\N	01a2f9e3472a7394aca16cfa85076b08
+13	2804	1799488751.4769676	c2b7de22-e720-466a-ab26-42e6fd0466f2	\N	01a2f9e3477472bf9cbc7476a1865786
+14	2805	1799488751.554313	e46a3a68-9aeb-4f80-9084-6eef7e996dd8	\N	01a2f9e347c272dca9265453d2a11f26
+15	2806	1799488751.6296167	d0f9075b-40f7-4f9d-b1d2-ab28118b798c	\N	01a2f9e3480d77a3b27099fb3ccb0fb0
+\.
+
+
+--
+-- Data for Name: leasehold_keys; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_keys (key, payload_hash, run_id, created_at) FROM stdin;
+0	15b73bd26e7bad317835dc659d3dd8b95561bf63a94a59c38ef5f6bdd63799ec	45b4b385-2c18-4ff9-9b1b-f00eb8621295	1799488750.7217479
+1	09ef9ee6c025f46c095184dd1753fe012e7d0fb2840d94616e64cea1f13c53ec	d6e99209-151e-4ab7-8f2f-3b7c6098f63a	1799488750.7743306
+2	3e625e2d1a0a85fb1e906d0a83005f611795dc33df1eefaf503fcf2e818664e0	13e713c0-10ac-4e94-ae2f-5c9d9e8562dd	1799488750.8290377
+3	7a0558b15fa3ac1c1ab0f07d32bafc676c60fd82886c9ac7cd2268129815303f	3d5a31e4-cb44-4823-91cb-1e1811f9ac05	1799488750.8975313
+4	7c472e406614ef9d3c1bb60af48a591dfa992f5c826e7f237b7636cb461870a8	c2b7de22-e720-466a-ab26-42e6fd0466f2	1799488750.9539099
+5	413aba576240d023248994ac2dedad024e60ce15fe467132055840f501fe539b	e46a3a68-9aeb-4f80-9084-6eef7e996dd8	1799488751.012079
+again	30b1ef8c5de370a2d107cee53440a46ea849fddeb13956c9b91d286b66589c19	d0f9075b-40f7-4f9d-b1d2-ab28118b798c	1799488751.1791983
+\.
+
+
+--
+-- Data for Name: leasehold_meta; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_meta (key, value) FROM stdin;
+store_id	c22c64f1f9854f7f903a35cfa13ff288
+created_at	1799488750.5546448
+\.
+
+
+--
+-- Data for Name: leasehold_pauses; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_pauses (scope, value, since, source, actor, reason) FROM stdin;
+\.
+
+
+--
+-- Data for Name: leasehold_runs; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_runs (run_id, settings, stdin, cancel_requested_at, cancel_source, cancel_actor, lease_expiries, wake_at, expires_at, failures) FROM stdin;
+45b4b385-2c18-4ff9-9b1b-f00eb8621295	{"cwd": "/", "env": {"NAME": "gr\\u00f6\\u00dfe"}, "timeout": 5400.0, "grace": 0.00001}	\N	\N	\N	\N	0	\N	\N	0
+d6e99209-151e-4ab7-8f2f-3b7c6098f63a	{"retry": {"max_failures": 3, "base": 0.01, "cap": 300.0, "only": [7], "final": [-9]}}	\N	\N	\N	\N	0	1799488810.7409265	\N	0
+13e713c0-10ac-4e94-ae2f-5c9d9e8562dd	{"limits": {"nofile": 64, "as": 1073741824, "cpu": 5}}	\\x74657874	\N	\N	\N	0	\N	\N	0
+3d5a31e4-cb44-4823-91cb-1e1811f9ac05	{"notify": {"to": "command:tell", "attempts": 12, "within": 3600.0}}	\N	\N	\N	\N	0	\N	\N	0
+c2b7de22-e720-466a-ab26-42e6fd0466f2	{"cwd": "/", "contract": {"files": [{"path": "a"}, {"path": "b", "not_empty": true}], "check": {"argv": ["true"], "timeout": 60.0}}}	\N	\N	\N	\N	0	\N	\N	0
+e46a3a68-9aeb-4f80-9084-6eef7e996dd8	{"cwd": "/", "contract": {"json": {"path": "c", "schema": {"type": "number", "maximum": 1.5}}}}	\N	\N	\N	\N	0	\N	\N	0
+d0f9075b-40f7-4f9d-b1d2-ab28118b798c	{"limits": {"nofile": 64, "as": 1073741824, "cpu": 5}}	\\x74657874	\N	\N	\N	0	\N	\N	0
+\.
+
+
+--
+-- Data for Name: leasehold_steps; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_steps (run_id, step, name, kind, epoch, begun_at, ended_at, exit_code) FROM stdin;
+\.
+
+
+--
+-- Data for Name: leasehold_transition_keys; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.leasehold_transition_keys (run_id, key, content_hash, fact_id, event_id, previous_status, status, created_at) FROM stdin;
+\.
+
+
+--
+-- Data for Name: schedule_runs; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.schedule_runs (id, schedule_id, invocation_id, trigger_context, action_kind, action_args, status, exit_code, chain_parent_id, chain_depth, fired_at, ended_at, error_detail, created_at, updated_at, status_reason_code, status_reason_summary, status_evidence_refs, queued_at, leased_by, lease_expires_at, concurrency_key, lease_attempts, required_capabilities, execution_target, library_ref, library_content_hash) FROM stdin;
+13e713c0-10ac-4e94-ae2f-5c9d9e8562dd	\N	\N	{}	command	{"action_command": "sh", "action_command_args": ["-c", "true"]}	cancelled	\N	\N	0	1799488750.8290377	1799488751.0935543	\N	1799488750.8290377	1799488751.0935543	run.cancelled.orchestrator	task application cancelled before lease	[]	1799488750.8290377	\N	\N	\N	0	["b", "a"]	host	\N	\N
+45b4b385-2c18-4ff9-9b1b-f00eb8621295	\N	\N	{}	command	{"action_command": "sh", "action_command_args": ["-c", "true"]}	cancelled	\N	\N	0	1799488750.7217479	1799488751.2483664	\N	1799488750.7217479	1799488751.2483664	run.cancelled.orchestrator	task application cancelled before lease	[]	1799488750.7217479	\N	\N	\N	0	[]	host	\N	\N
+d6e99209-151e-4ab7-8f2f-3b7c6098f63a	\N	\N	{}	command	{"action_command": "sh", "action_command_args": ["-c", "true"]}	cancelled	\N	\N	0	1799488750.7743306	1799488751.3284435	\N	1799488750.7743306	1799488751.3284435	run.cancelled.orchestrator	task application cancelled before lease	[]	1799488570.7743306	\N	\N	\N	0	[]	host	\N	\N
+3d5a31e4-cb44-4823-91cb-1e1811f9ac05	\N	\N	{}	command	{"action_engine_options": {"a": 1e+3, "b": 1.50}, "action_command": "sh", "action_command_args": ["-c", "true"]}	cancelled	\N	\N	0	1799488750.8975313	1799488751.402075	\N	1799488750.8975313	1799488751.402075	run.cancelled.orchestrator	task application cancelled before lease	[]	1799488750.8975313	\N	\N	\N	0	[]	host	\N	\N
+c2b7de22-e720-466a-ab26-42e6fd0466f2	\N	\N	{}	command	{"action_command": "sh", "action_command_args": ["-c", "true"]}	cancelled	\N	\N	0	1799488750.9539099	1799488751.4769676	\N	1799488750.9539099	1799488751.4769676	run.cancelled.orchestrator	task application cancelled before lease	[]	1799488750.9539099	\N	\N	\N	0	[]	host	\N	\N
+e46a3a68-9aeb-4f80-9084-6eef7e996dd8	\N	\N	{}	command	{"action_command": "sh", "action_command_args": ["-c", "true"]}	cancelled	\N	\N	0	1799488751.012079	1799488751.554313	\N	1799488751.012079	1799488751.554313	run.cancelled.orchestrator	task application cancelled before lease	[]	1799488751.012079	\N	\N	\N	0	[]	host	\N	\N
+d0f9075b-40f7-4f9d-b1d2-ab28118b798c	\N	\N	{}	command	{"action_command": "sh", "action_command_args": ["-c", "true"]}	cancelled	\N	13e713c0-10ac-4e94-ae2f-5c9d9e8562dd	1	1799488751.1791983	1799488751.6296167	\N	1799488751.1791983	1799488751.6296167	run.cancelled.orchestrator	task application cancelled before lease	[]	1799488751.1791983	\N	\N	\N	0	["b", "a"]	host	\N	\N
+\.
+
+
+--
+-- Data for Name: schedules; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.schedules (id) FROM stdin;
+\.
+
+
+--
+-- Data for Name: schema_meta; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.schema_meta (key, value) FROM stdin;
+version	4
+lineage	lionagi
+created_at	1799488750.5546448
+\.
+
+
+--
+-- Data for Name: status_transitions; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.status_transitions (id, entity_type, entity_id, previous_status, status, reason_code, reason_summary, evidence_refs, source, actor, created_at, metadata) FROM stdin;
+01a2f9e344b6720cb410b84f08ecd2e3	schedule_run	d6e99209-151e-4ab7-8f2f-3b7c6098f63a	queued	waiting_dependency	run.waiting_dependency.not_before	it is not to be started yet	[]	operator	submit	1799488750.7743306	{}
+01a2f9e345f57429a5f24609fb93b40c	schedule_run	13e713c0-10ac-4e94-ae2f-5c9d9e8562dd	queued	cancelled	run.cancelled.orchestrator	task application cancelled before lease	[]	operator	65534	1799488751.0935543	{}
+01a2f9e346907532817132be10117b10	schedule_run	45b4b385-2c18-4ff9-9b1b-f00eb8621295	queued	cancelled	run.cancelled.orchestrator	task application cancelled before lease	[]	operator	65534	1799488751.2483664	{}
+01a2f9e346e072ddacfbc6498fde06cf	schedule_run	d6e99209-151e-4ab7-8f2f-3b7c6098f63a	waiting_dependency	cancelled	run.cancelled.orchestrator	task application cancelled before lease	[]	operator	65534	1799488751.3284435	{}
+01a2f9e3472a7394aca16cfa85076b08	schedule_run	3d5a31e4-cb44-4823-91cb-1e1811f9ac05	queued	cancelled	run.cancelled.orchestrator	task application cancelled before lease	[]	operator	65534	1799488751.402075	{}
+01a2f9e3477472bf9cbc7476a1865786	schedule_run	c2b7de22-e720-466a-ab26-42e6fd0466f2	queued	cancelled	run.cancelled.orchestrator	task application cancelled before lease	[]	operator	65534	1799488751.4769676	{}
+01a2f9e347c272dca9265453d2a11f26	schedule_run	e46a3a68-9aeb-4f80-9084-6eef7e996dd8	queued	cancelled	run.cancelled.orchestrator	task application cancelled before lease	[]	operator	65534	1799488751.554313	{}
+01a2f9e3480d77a3b27099fb3ccb0fb0	schedule_run	d0f9075b-40f7-4f9d-b1d2-ab28118b798c	queued	cancelled	run.cancelled.orchestrator	task application cancelled before lease	[]	operator	65534	1799488751.6296167	{}
+\.
+
+
+--
+-- Data for Name: workers; Type: TABLE DATA; Schema: public; Owner: -
+--
+
+COPY public.workers (worker_id, advertised_capabilities, execution_targets, last_heartbeat_at, leased_run_id) FROM stdin;
+\.
+
+
+--
+-- Name: leasehold_events_number_seq; Type: SEQUENCE SET; Schema: public; Owner: -
+--
+
+SELECT pg_catalog.setval('public.leasehold_events_number_seq', 15, true);
+
+
+--
+-- Name: __diesel_schema_migrations __diesel_schema_migrations_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.__diesel_schema_migrations
+    ADD CONSTRAINT __diesel_schema_migrations_pkey PRIMARY KEY (version);
+
+
+--
+-- Name: dispatch_outbox dispatch_outbox_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.dispatch_outbox
+    ADD CONSTRAINT dispatch_outbox_pkey PRIMARY KEY (id);
+
+
+--
+-- Name: invocations invocations_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.invocations
+    ADD CONSTRAINT invocations_pkey PRIMARY KEY (id);
+
+
+--
+-- Name: leasehold_adapters leasehold_adapters_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_adapters
+    ADD CONSTRAINT leasehold_adapters_pkey PRIMARY KEY (worker_id);
+
+
+--
+-- Name: leasehold_attempts leasehold_attempts_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_attempts
+    ADD CONSTRAINT leasehold_attempts_pkey PRIMARY KEY (run_id, epoch);
+
+
+--
+-- Name: leasehold_dispatch_keys leasehold_dispatch_keys_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_dispatch_keys
+    ADD CONSTRAINT leasehold_dispatch_keys_pkey PRIMARY KEY (dispatch_id, key);
+
+
+--
+-- Name: leasehold_events leasehold_events_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_events
+    ADD CONSTRAINT leasehold_events_pkey PRIMARY KEY (stamp, number);
+
+
+--
+-- Name: leasehold_keys leasehold_keys_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_keys
+    ADD CONSTRAINT leasehold_keys_pkey PRIMARY KEY (key);
+
+
+--
+-- Name: leasehold_meta leasehold_meta_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_meta
+    ADD CONSTRAINT leasehold_meta_pkey PRIMARY KEY (key);
+
+
+--
+-- Name: leasehold_pauses leasehold_pauses_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_pauses
+    ADD CONSTRAINT leasehold_pauses_pkey PRIMARY KEY (scope, value);
+
+
+--
+-- Name: leasehold_runs leasehold_runs_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_runs
+    ADD CONSTRAINT leasehold_runs_pkey PRIMARY KEY (run_id);
+
+
+--
+-- Name: leasehold_steps leasehold_steps_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_steps
+    ADD CONSTRAINT leasehold_steps_pkey PRIMARY KEY (run_id, step);
+
+
+--
+-- Name: leasehold_transition_keys leasehold_transition_keys_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_transition_keys
+    ADD CONSTRAINT leasehold_transition_keys_pkey PRIMARY KEY (run_id, key);
+
+
+--
+-- Name: schedule_runs schedule_runs_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.schedule_runs
+    ADD CONSTRAINT schedule_runs_pkey PRIMARY KEY (id);
+
+
+--
+-- Name: schedules schedules_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.schedules
+    ADD CONSTRAINT schedules_pkey PRIMARY KEY (id);
+
+
+--
+-- Name: schema_meta schema_meta_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.schema_meta
+    ADD CONSTRAINT schema_meta_pkey PRIMARY KEY (key);
+
+
+--
+-- Name: status_transitions status_transitions_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.status_transitions
+    ADD CONSTRAINT status_transitions_pkey PRIMARY KEY (id);
+
+
+--
+-- Name: workers workers_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.workers
+    ADD CONSTRAINT workers_pkey PRIMARY KEY (worker_id);
+
+
+--
+-- Name: idx_dispatch_outbox_dedup; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE UNIQUE INDEX idx_dispatch_outbox_dedup ON public.dispatch_outbox USING btree (dedup_key) WHERE (dedup_key IS NOT NULL);
+
+
+--
+-- Name: idx_dispatch_outbox_due; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX idx_dispatch_outbox_due ON public.dispatch_outbox USING btree (status, next_attempt_at) WHERE (status = ANY (ARRAY['pending'::text, 'delivering'::text]));
+
+
+--
+-- Name: idx_schedule_runs_concurrency; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX idx_schedule_runs_concurrency ON public.schedule_runs USING btree (concurrency_key, status) WHERE (status = ANY (ARRAY['queued'::text, 'running'::text, 'retry_wait'::text]));
+
+
+--
+-- Name: idx_schedule_runs_queue; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX idx_schedule_runs_queue ON public.schedule_runs USING btree (status, queued_at) WHERE (status = ANY (ARRAY['queued'::text, 'retry_wait'::text]));
+
+
+--
+-- Name: idx_status_transitions_entity; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX idx_status_transitions_entity ON public.status_transitions USING btree (entity_type, entity_id, created_at);
+
+
+--
+-- Name: leasehold_busy_keys; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_busy_keys ON public.schedule_runs USING btree (concurrency_key) WHERE ((status = 'running'::text) AND (concurrency_key IS NOT NULL));
+
+
+--
+-- Name: leasehold_children; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_children ON public.schedule_runs USING btree (chain_parent_id) WHERE (chain_parent_id IS NOT NULL);
+
+
+--
+-- Name: leasehold_expiries; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_expiries ON public.leasehold_runs USING btree (expires_at, run_id) WHERE (expires_at IS NOT NULL);
+
+
+--
+-- Name: leasehold_leases; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_leases ON public.schedule_runs USING btree (lease_expires_at, id) WHERE (status = 'running'::text);
+
+
+--
+-- Name: leasehold_listing; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_listing ON public.schedule_runs USING btree (created_at, id);
+
+
+--
+-- Name: leasehold_notice_runs; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_notice_runs ON public.dispatch_outbox USING btree (schedule_run_id) WHERE (schedule_run_id IS NOT NULL);
+
+
+--
+-- Name: leasehold_notices; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_notices ON public.dispatch_outbox USING btree (created_at, id) WHERE (kind = 'leasehold.task_ended'::text);
+
+
+--
+-- Name: leasehold_notices_due; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_notices_due ON public.dispatch_outbox USING btree (next_attempt_at, id) WHERE ((kind = 'leasehold.task_ended'::text) AND (status = ANY (ARRAY['pending'::text, 'delivering'::text])));
+
+
+--
+-- Name: leasehold_queue; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_queue ON public.schedule_runs USING btree (queued_at, id) WHERE ((status = 'queued'::text) AND (schedule_id IS NULL));
+
+
+--
+-- Name: leasehold_ready; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_ready ON public.schedule_runs USING btree (substr(((((((action_kind || chr(31)) || COALESCE(execution_target, ''::text)) || chr(31)) || COALESCE((required_capabilities)::text, ''::text)) || chr(31)) || COALESCE(concurrency_key, ''::text)), 1, 600) COLLATE "C", queued_at NULLS FIRST, id) WHERE ((status = 'queued'::text) AND (schedule_id IS NULL));
+
+
+--
+-- Name: leasehold_waiting; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_waiting ON public.schedule_runs USING btree (id) WHERE (status = ANY (ARRAY['waiting_dependency'::text, 'retry_wait'::text]));
+
+
+--
+-- Name: leasehold_wakes; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX leasehold_wakes ON public.leasehold_runs USING btree (wake_at, run_id) WHERE (wake_at IS NOT NULL);
+
+
+--
+-- Name: status_transitions leasehold_events_of_changes; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER leasehold_events_of_changes AFTER INSERT ON public.status_transitions FOR EACH ROW WHEN ((new.entity_type = 'schedule_run'::text)) EXECUTE FUNCTION public.leasehold_add_event_of_change();
+
+
+--
+-- Name: schedule_runs leasehold_events_of_runs; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER leasehold_events_of_runs AFTER INSERT ON public.schedule_runs FOR EACH ROW EXECUTE FUNCTION public.leasehold_add_event_of_run();
+
+
+--
+-- Name: schedule_runs leasehold_terminal_runs_stay; Type: TRIGGER; Schema: public; Owner: -
+--
+
+CREATE TRIGGER leasehold_terminal_runs_stay BEFORE UPDATE OF status, ended_at, exit_code, leased_by, lease_expires_at, lease_attempts ON public.schedule_runs FOR EACH ROW WHEN ((old.status = ANY (ARRAY['completed'::text, 'failed'::text, 'timed_out'::text, 'skipped'::text, 'cancelled'::text]))) EXECUTE FUNCTION public.leasehold_refuse_terminal_change();
+
+
+--
+-- Name: dispatch_outbox dispatch_outbox_schedule_run_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.dispatch_outbox
+    ADD CONSTRAINT dispatch_outbox_schedule_run_id_fkey FOREIGN KEY (schedule_run_id) REFERENCES public.schedule_runs(id);
+
+
+--
+-- Name: leasehold_attempts leasehold_attempts_run_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_attempts
+    ADD CONSTRAINT leasehold_attempts_run_id_fkey FOREIGN KEY (run_id) REFERENCES public.schedule_runs(id) ON DELETE CASCADE;
+
+
+--
+-- Name: leasehold_dispatch_keys leasehold_dispatch_keys_dispatch_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_dispatch_keys
+    ADD CONSTRAINT leasehold_dispatch_keys_dispatch_id_fkey FOREIGN KEY (dispatch_id) REFERENCES public.dispatch_outbox(id) ON DELETE CASCADE;
+
+
+--
+-- Name: leasehold_runs leasehold_runs_run_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_runs
+    ADD CONSTRAINT leasehold_runs_run_id_fkey FOREIGN KEY (run_id) REFERENCES public.schedule_runs(id) ON DELETE CASCADE;
+
+
+--
+-- Name: leasehold_steps leasehold_steps_run_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_steps
+    ADD CONSTRAINT leasehold_steps_run_id_fkey FOREIGN KEY (run_id) REFERENCES public.schedule_runs(id) ON DELETE CASCADE;
+
+
+--
+-- Name: leasehold_transition_keys leasehold_transition_keys_run_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.leasehold_transition_keys
+    ADD CONSTRAINT leasehold_transition_keys_run_id_fkey FOREIGN KEY (run_id) REFERENCES public.schedule_runs(id) ON DELETE CASCADE;
+
+
+--
+-- Name: schedule_runs schedule_runs_chain_parent_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.schedule_runs
+    ADD CONSTRAINT schedule_runs_chain_parent_id_fkey FOREIGN KEY (chain_parent_id) REFERENCES public.schedule_runs(id);
+
+
+--
+-- Name: schedule_runs schedule_runs_invocation_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.schedule_runs
+    ADD CONSTRAINT schedule_runs_invocation_id_fkey FOREIGN KEY (invocation_id) REFERENCES public.invocations(id);
+
+
+--
+-- Name: schedule_runs schedule_runs_schedule_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.schedule_runs
+    ADD CONSTRAINT schedule_runs_schedule_id_fkey FOREIGN KEY (schedule_id) REFERENCES public.schedules(id) ON DELETE CASCADE;
+
+
+--
+-- Name: workers workers_leased_run_id_fkey; Type: FK CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.workers
+    ADD CONSTRAINT workers_leased_run_id_fkey FOREIGN KEY (leased_run_id) REFERENCES public.schedule_runs(id);
+
+
+--
+-- PostgreSQL database dump complete
+--
+
+
