@@ -84,6 +84,7 @@ pub use crate::process::login::lasting;
 pub use crate::process::signals::of_program::{
     Deferral, die_of, with_terminal_signals_blocked, without_losing,
 };
+pub use crate::process::stretch::stretched;
 pub use crate::report::text::wrapped;
 pub use crate::report::work::{joint_advice, mark_of, outdated_check};
 pub use crate::store::meter::{Meter, Reading, Stage};

@@ -9,7 +9,8 @@ pub(crate) const VARIABLE: &str = "_LEASEHOLD_STRETCH";
 static FACTOR: LazyLock<u16> =
     LazyLock::new(|| std::env::var(VARIABLE).ok().and_then(|text| text.parse().ok()).unwrap_or(1));
 
-pub(crate) fn stretched(time: Duration) -> Duration {
+/// This time, multiplied by the factor of the test.
+pub fn stretched(time: Duration) -> Duration {
     time * u32::from(*FACTOR)
 }
 

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use leasehold::{Error, Queue};
 
-use super::merges::GIT_TIMEOUT;
+use super::merges::git_timeout;
 
 /// A report asks git about each open branch, so a count is reused for this many times as long as it took.
 const REUSE: u32 = 5;
@@ -28,7 +28,7 @@ impl Attention {
         if let Some((value, _)) = latest().filter(|(_, until)| is_refresh && began < *until) {
             return Ok(Count { value, is_reused: true });
         }
-        let value = tokio::time::timeout(GIT_TIMEOUT, queue.attention_count()).await;
+        let value = tokio::time::timeout(git_timeout(), queue.attention_count()).await;
         let value = value.unwrap_or(Ok(None))?;
         *latest() = Some((value, Instant::now() + began.elapsed() * REUSE));
         Ok(Count { value, is_reused: false })

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use leasehold::Queue;
 use leasehold::client::{MergeOptions, Selection, StuckTask, TaskResult, WorkState};
-use leasehold::internal::MergePlan;
 use leasehold::internal::QueueExt;
 use leasehold::internal::domain::secret::masked;
 use leasehold::internal::domain::status::Status;
 use leasehold::internal::domain::worktree::TARGET;
 use leasehold::internal::store::Run;
 use leasehold::internal::waits::{Obstacle, WaitOutcome, deciding_step, take_stuck, unmerged};
+use leasehold::internal::{MergePlan, stretched};
 use leasehold::internal::{Sort, impatient, open_failures};
 use leasehold::types::Batch;
 
@@ -22,7 +22,10 @@ use crate::view::merges::{Decision, Merges};
 use crate::view::tasks::outcome_of;
 
 /// The rest of a response does not wait longer for git.
-pub(super) const GIT_TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) fn git_timeout() -> Duration {
+    stretched(Duration::from_secs(5))
+}
+
 /// How many merges the answer for a batch names.
 const MAX_NAMED: usize = 5;
 
@@ -43,7 +46,7 @@ impl Web {
     pub(super) async fn decision_refusal(&self, decision: Decision, id: &str) -> Option<Problem> {
         let plan =
             self.reviewer.as_deref().unwrap_or(self).plan(decision, id, MergeForm::default());
-        tokio::time::timeout(GIT_TIMEOUT, plan).await.ok()?.err()
+        tokio::time::timeout(git_timeout(), plan).await.ok()?.err()
     }
 
     async fn plan(&self, decision: Decision, word: &str, form: MergeForm) -> Answer<MergePlan> {
@@ -71,13 +74,13 @@ impl Web {
         if !task.has_ended() {
             return Ok(None);
         }
-        let result = tokio::time::timeout(GIT_TIMEOUT, self.queue.task_result(&task.id)).await;
+        let result = tokio::time::timeout(git_timeout(), self.queue.task_result(&task.id)).await;
         Ok(result.unwrap_or(Ok(None))?)
     }
 
     /// The queue for showing work. If git does not answer in time, its state is unknown.
     pub(super) fn impatient(&self) -> Queue {
-        impatient(&self.queue, GIT_TIMEOUT)
+        impatient(&self.queue, git_timeout())
     }
 
     /// The batch with the states of its work.

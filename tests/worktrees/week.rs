@@ -337,7 +337,10 @@ fn play<const N: usize>(seed: u64, names: [&'static str; N]) {
                 needs: BTreeMap::new(),
             }
         });
-        let server = Server::start(bench, &[]);
+        // A page shows a state as unknown if git is slow, and the views would then disagree.
+        let mut serve = bench.program(["serve", "--listen", "127.0.0.1:0"]);
+        serve.env(testkit::processes::STRETCH.0, "6");
+        let server = Server::of(bench, serve);
         let references = |others: &[Project<'_>]| {
             Vec::from_iter(others.iter().map(|other| other.repo.sh("git for-each-ref")))
         };

@@ -16,7 +16,7 @@ use super::round::merged_url;
 use super::{Reader, answer, copyable};
 use crate::server::answers::WholeTask;
 use crate::server::api::diffs::with_git;
-use crate::server::merges::GIT_TIMEOUT;
+use crate::server::merges::git_timeout;
 use crate::server::problem::Answer;
 use crate::server::{ROOT, Web};
 use crate::view::harmless::harmless;
@@ -56,7 +56,7 @@ pub(super) async fn read(
     let changes = async {
         from_git(reader, detail, web.changes(&detail.task, Some(0)).await.ok()?, view).await
     };
-    if let Ok(Some(changes)) = tokio::time::timeout(2 * GIT_TIMEOUT, changes).await {
+    if let Ok(Some(changes)) = tokio::time::timeout(2 * git_timeout(), changes).await {
         return Ok(changes);
     }
     let stored = web.queue.diff(&tree.task_id).await?;
