@@ -83,7 +83,6 @@ impl Queue {
             keys: queued().filter_map(|task| task.concurrency_key.clone()).collect(),
             workflows: workflows.map(|task| task.id.clone()).collect(),
             places: queued().filter_map(place).collect(),
-            ..SeeCircumstances::default()
         };
         let circumstances = self.read(query).await?;
         let quotas = self.quotas_and_probes(&circumstances.limits).await?;

@@ -96,14 +96,6 @@ impl Queue {
         done
     }
 
-    /// Removes these tasks, if they have ended. Their history stays.
-    ///
-    /// # Errors
-    /// [`Error::Store`] when the store cannot be written.
-    pub(crate) async fn remove(&self, task_ids: Vec<String>) -> Result<Pruned, Error> {
-        self.prune_many(&Removable { task_ids, ..Removable::default() }, HistoryFate::Keep).await
-    }
-
     /// Removes the tasks that [`Queue::removable`] found, as [`Queue::prune`] does.
     ///
     /// # Errors

@@ -28,7 +28,6 @@ use crate::error::Error;
 use crate::ids::IdSource;
 use crate::process::machine_lock::LockDir;
 use crate::runtime::{Outside, Runtime};
-use crate::store::ops::Pruned;
 use crate::store::{Mode, Query, Run, StoreError, StoreUrl, TestHook};
 
 /// Defines a trait whose methods call the type's own methods of the same names. Generic parameters stand in square brackets.
@@ -92,7 +91,6 @@ expose!(QueueExt for Queue {
     fn plan_discard(self: &Self, selection: &Selection, options: &MergeOptions) -> impl Later<MergePlan>;
     fn apply_plan(self: &Self, plan: MergePlan) -> impl Later<MergeReport>;
 
-    fn remove(self: &Self, task_ids: Vec<String>) -> impl Later<Pruned>;
     fn spared(self: &Self, pruning: &Pruning) -> impl Later<BTreeSet<String>>;
     fn output_id(self: &Self) -> impl Later<String>;
 });

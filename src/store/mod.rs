@@ -43,8 +43,6 @@ mod words;
 pub(crate) mod tests;
 
 /// The Diesel of [`HostConnection`]. A host program needs the same major version.
-pub use diesel;
-
 pub(crate) use abridged::LARGE_BYTES;
 pub use batch::{Job, Pending};
 pub use columns::JsonText;

@@ -5,7 +5,6 @@ use super::project::Caveat;
 use crate::domain::settings::TaskSettings;
 
 pub use super::origin::checkout_of;
-pub use super::trial::Trial;
 
 /// Why this task may miss data, or see other code than its tree has, judging by the environment of this process.
 pub fn warnings(settings: &TaskSettings) -> Vec<String> {

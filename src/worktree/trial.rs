@@ -30,21 +30,6 @@ pub struct Trial {
 
 impl Trial {
     /// Checks out `HEAD` of the repository of `directory`, for these command lines.
-    ///
-    /// # Errors
-    /// Why there can be no tree.
-    pub fn new(
-        state_dir: &Path,
-        directory: &Path,
-        setup: &str,
-        check: &str,
-    ) -> Result<Trial, String> {
-        let mut trial =
-            Trial::open(state_dir, directory, [setup, check], Isolation::Off, Exposed::default())?;
-        trial.provide(Some(setup))?;
-        Ok(trial)
-    }
-
     fn open(
         state_dir: &Path,
         directory: &Path,
@@ -101,12 +86,7 @@ impl Trial {
         create().map_err(|error| error.to_string())
     }
 
-    /// The setup command, with the directory and the environment that it would have in a task.
-    pub fn setup(&self, argv: &[String]) -> Command {
-        self.command(Role::Setup, argv)
-    }
-
-    /// The same for the check, with the doubts about it.
+    /// The check, with the directory and the environment that it would have in a task, and the doubts about it.
     ///
     /// # Errors
     /// The dependencies cannot be copied.

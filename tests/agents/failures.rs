@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use testkit::bench::{Bench, Worker, on_engines, on_sqlite};
 use testkit::replay::{call, plan, program};
 
-use crate::agents::support::{agent, assert_has, configure, exits, run, show, work, work_once};
+use crate::agents::support::{agent, assert_has, exits, run, show, work, work_once};
 
 const KILLED: &str = "work head -n 2; kill -9 $$";
 

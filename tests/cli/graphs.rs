@@ -76,7 +76,9 @@ impl World {
     }
 
     fn remove(&self, ids: &[&String]) {
-        wait(self.queue.remove(ids.iter().copied().cloned().collect())).unwrap();
+        let mut removable = leasehold::client::Removable::default();
+        removable.task_ids = ids.iter().copied().cloned().collect();
+        wait(self.queue.prune_many(&removable, leasehold::client::HistoryFate::Keep)).unwrap();
     }
 
     fn due(&mut self) -> Vec<(String, Due)> {

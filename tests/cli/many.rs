@@ -52,7 +52,7 @@ fn each_line_is_a_task_and_the_ids_are_printed_in_their_order() {
 #[test]
 fn arrays_and_pretty_printed_objects_are_read_in_any_encoding() {
     let cli = Cli::new(Engine::Sqlite);
-    let texts = ["é } # [", "two \" # 🎉"];
+    let texts = ["é } # [", "two // 🎉"];
     let [one, two] = texts.map(agent);
     let values = [&one, &two].map(|task| serde_json::from_str::<Value>(task).unwrap());
     let files = [
@@ -79,7 +79,7 @@ fn a_document_with_a_mistake_queues_nothing_and_names_the_line() {
     for (file, error) in [
         (format!("[\n{good},\n\n{{}},\n{good}\n]"), "line 4, item 2: "),
         (format!("[\n{good}\n{good}\n]"), "line 3: it is not valid JSON: expected `,` or `]`"),
-        (format!("[\n{good},\n{good},\n]"), "line 4: it is not valid JSON: trailing comma"),
+        (format!("[\n{good},\n{good},\n]"), "remove the comma before the closing bracket"),
         (format!("[\n{good},\n{good}\n"), "line 3: it is not valid JSON: EOF"),
         (format!("{{\"tasks\": [\n{good},\n{good}\n]}}"), "line 1: "),
         ("{\n  “action_kind”: 1\n}".into(), "typographic quotes"),

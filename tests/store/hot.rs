@@ -418,10 +418,9 @@ pub const ALL: [Hot; 34] = [
         },
     },
     Hot {
-        name: "find a task by its name, and by the beginning of its id",
-        indexes: &["leasehold_names", RUNS_KEY],
+        name: "find a task by the beginning of its id",
+        indexes: &[RUNS_KEY],
         run: |on, tag| {
-            on.read(&ops::newest_named(tag.into()));
             on.read(&ops::ids_beginning_with(tag.into(), 5));
         },
     },

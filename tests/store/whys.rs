@@ -200,7 +200,6 @@ fn explaining_a_page_of_tasks_takes_as_many_statements_as_one_task() {
                 places: ids.iter().map(|id| (1.0, id.clone())).collect(),
                 workflows: ids.clone(),
                 task_ids: ids,
-                is_complete: true,
             };
             on.take();
             on.read(&see);

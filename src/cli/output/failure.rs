@@ -6,7 +6,6 @@ use std::io::{self, Write};
 use std::panic::PanicHookInfo;
 use std::process::ExitCode;
 
-use leasehold::internal::RuntimeExt;
 use leasehold::internal::domain::notation::abridged;
 use leasehold::internal::mirror;
 use leasehold::internal::store::StoreError;
@@ -145,6 +144,7 @@ mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
     use std::time::Duration;
 
+    use leasehold::internal::RuntimeExt;
     use leasehold::internal::runtime::Outside;
     use leasehold::internal::store::StoreUrl;
     use leasehold::{Runtime, RuntimeConfig};

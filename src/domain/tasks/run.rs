@@ -1,7 +1,6 @@
 //! A task between the queue and its executor.
 
 use super::ending::ExecuteError;
-use super::programs::Programs;
 use crate::domain::scheduling::queue_time::QueueTime;
 use crate::domain::scheduling::{limit, stagger};
 use crate::domain::text::fnv::fnv;
@@ -61,12 +60,6 @@ impl QueuedTask {
     /// The least time between two starts of its batch, in seconds.
     pub(crate) fn stagger(&self) -> Option<f64> {
         stagger::needed(self.required_capabilities.as_deref()?)
-    }
-
-    /// The programs that the task needs, given its stored arguments. Unreadable arguments name no command: the task
-    /// fails when it is claimed.
-    pub fn programs(&self, args: Option<&str>) -> Programs {
-        Programs::of(&self.action_kind, &read_args(args).unwrap_or_default())
     }
 }
 

@@ -36,8 +36,6 @@ pub struct SeeCircumstances {
     pub places: Vec<(f64, String)>,
     /// The ids of the workflows.
     pub workflows: Vec<String>,
-    /// Has no effect, since a missing table reads as empty.
-    pub is_complete: bool,
 }
 
 /// What decides when some tasks start.

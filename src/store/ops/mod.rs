@@ -168,8 +168,8 @@ pub(crate) use output_chunks::{
 };
 pub(crate) use overview::count_ended;
 pub use overview::{
-    Group, PartOfDay, are_unique, count_tasks, ids_beginning_with, names_of, newest_named,
-    newest_tasks, part_of_day, task_page,
+    Group, PartOfDay, are_unique, count_tasks, ids_beginning_with, names_of, newest_tasks,
+    part_of_day, task_page,
 };
 pub(crate) use pauses::paused_scopes;
 pub use pauses::{Paused, Resume, StorePause, list_pauses, writes_under_way};
@@ -187,9 +187,8 @@ pub(crate) use results::{
     Discard, NewBase, Sequel, StoredResult, SubmitMerge, discarded, discarded_among, foundations,
     last_merges, merged_members, merges_among, stored_results,
 };
-pub(crate) use retries::{
-    Candidate, Fate, Obstacle, RetriedTasks, RetryTasks, Root, retry_candidates,
-};
+pub(crate) use retries::{Candidate, retry_candidates};
+pub use retries::{Fate, Obstacle, RetriedTasks, RetryTasks, Root};
 pub(crate) use reviews::{SetNote, notes};
 pub(crate) use row_runs::{RowRuns, row_runs};
 pub(crate) use running_edits::{ExtendTimeouts, SetMaxParallel};
@@ -210,7 +209,7 @@ pub(crate) use steps::find_failed_step;
 pub use steps::{StepRecord, StoreSteps, list_steps};
 pub(crate) use studio::LinkInvocation;
 pub use studio::{BeginInvocation, has_invocations};
-pub use submits::{Retried, Retry, Submit, SubmitTasks, Submitted};
+pub use submits::{Submit, SubmitTasks, Submitted};
 pub(crate) use submits::{SubmitInTurn, Turn, insert_together};
 pub(crate) use submitters::{newest_of, submitters_of};
 pub(crate) use task_pauses::{PauseTasks, task_pauses};

@@ -251,9 +251,7 @@ pub enum Group {
     With(Status),
     /// Those that have ended since this time, in Unix seconds.
     EndedSince(f64),
-    /// Those of them that have failed.
-    FailedSince(f64),
-    /// Those of the failed ones that nobody has retried.
+    /// Those of them that have failed, and that nobody has retried.
     LeftSince(f64),
 }
 
@@ -296,11 +294,6 @@ pub fn count_tasks(group: Group, most: u32) -> impl Query<Output = usize> {
                 );
                 return counted(conn, &left, "status, updated_at", since, most);
             }
-            Group::FailedSince(since) => (
-                "status IN ('failed', 'timed_out') AND status NOT IN ('queued', 'running') AND updated_at",
-                "status, updated_at",
-                since,
-            ),
         };
         counted(conn, which, order, since, most)
     })
@@ -345,15 +338,6 @@ pub fn names_of(task_ids: Vec<String>) -> impl Query<Output = HashMap<String, St
         let rows: Vec<(String, Option<String>)> =
             Kept(rows.filter(ids.have("task_id"))).load(conn)?;
         Ok(rows.into_iter().filter_map(|(id, name)| Some((id, name?))).collect())
-    })
-}
-
-/// Finds the newest task with this name.
-pub fn newest_named(name: String) -> impl Query<Output = Option<String>> {
-    query("look up the name of a task", move |conn| {
-        use leasehold_tasks::dsl;
-        let named = dsl::leasehold_tasks.select(dsl::task_id).filter(dsl::name.eq(&name));
-        named.order(dsl::named_at.desc()).first(conn).optional()
     })
 }
 

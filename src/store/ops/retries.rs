@@ -9,7 +9,7 @@ mod graph;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 
-pub(crate) use graph::Obstacle;
+pub use graph::Obstacle;
 use graph::{Graph, Node, Step};
 
 use super::Operation;
@@ -114,7 +114,8 @@ fn when_of(
 
 /// An ended task that the user wants to retry.
 #[derive(Debug, Clone)]
-pub(crate) struct Root {
+pub struct Root {
+    /// The id of the task.
     pub id: String,
     /// Whether nothing is retried unless this task is.
     pub is_required: bool,
@@ -125,7 +126,8 @@ pub(crate) struct Root {
 /// Retries tasks. Dependents that were cancelled because of them are retried too, and those that still wait then wait for the
 /// retries.
 #[derive(Debug, Clone)]
-pub(crate) struct RetryTasks {
+pub struct RetryTasks {
+    /// The tasks that the user has named.
     pub roots: Vec<Root>,
     /// The copy of each candidate, by the candidate's id, if one could be built. Only a single root may have a key.
     pub copies: Arc<HashMap<String, Option<Submit>>>,
@@ -135,17 +137,18 @@ pub(crate) struct RetryTasks {
 
 /// What became of a task.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Fate {
+pub enum Fate {
     /// Its copy was submitted.
     Copied(Submitted),
     /// It had not been cancelled yet, and waits for the retry.
     Waiting,
+    /// It cannot be retried.
     LeftOut(Obstacle),
 }
 
 /// The result of [`RetryTasks`].
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum RetriedTasks {
+pub enum RetriedTasks {
     /// What became of each root and dependent.
     Done(Vec<(String, Fate)>),
     /// This required root cannot be retried. Nothing was written.

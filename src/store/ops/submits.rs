@@ -7,11 +7,10 @@ pub(crate) use in_turn::{SubmitInTurn, Turn};
 pub(super) use together::insert_retries;
 pub(crate) use together::insert_together;
 
-use super::batches::{reopen, replace_tasks};
-use super::dependencies::{After, stranded_by, wait_for_retry};
+use super::batches::replace_tasks;
+use super::dependencies::After;
 use super::holding::{Held, hold_back};
 use super::state_tokens::record_pauses;
-use super::tasks::locked_status;
 use super::{Operation, conversations, merges};
 use crate::domain::capability::PAUSED;
 use crate::domain::merge::{self, MergeRequest};
@@ -150,68 +149,6 @@ impl Operation for SubmitTasks {
             submit.insert(conn, None, &after)?;
         }
         Ok(output)
-    }
-}
-
-/// Stores a new task as a child of an ended one.
-#[derive(Debug, Clone)]
-pub struct Retry {
-    /// The ended task.
-    pub ended_id: String,
-    /// The new task.
-    pub submit: Submit,
-    /// The tasks that were cancelled because the ended task did not complete. They are submitted again with it.
-    pub followers: Vec<Retry>,
-}
-
-/// The result of [`Retry`].
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Retried {
-    /// The result of the submit.
-    Submitted(Submitted),
-    /// The task has not ended. Nothing was written.
-    NotEnded(Status),
-    /// There is no such task. Nothing was written.
-    NotFound,
-}
-
-impl Operation for Retry {
-    const NAME: &'static str = "submit a task again";
-    type Output = Retried;
-
-    fn subject(&self) -> Option<&str> {
-        Some(&self.submit.id)
-    }
-
-    fn evidence(&self, output: &Retried) -> Option<Evidence<'_>> {
-        match output {
-            Retried::Submitted(submitted) => self.submit.evidence(submitted),
-            Retried::NotEnded(_) | Retried::NotFound => None,
-        }
-    }
-
-    fn run(&self, conn: &mut AnyConn) -> QueryResult<Retried> {
-        // This locks the row, so that nobody removes the ended task before its child is stored.
-        let Some(status) = locked_status(conn, &self.ended_id)? else {
-            return Ok(Retried::NotFound);
-        };
-        if !status.is_terminal() {
-            return Ok(Retried::NotEnded(status));
-        }
-        let submitted = self.submit.retry_of(conn, &self.ended_id, &self.submit.after)?;
-        if submitted == Submitted::New {
-            if let Some(batch) = &self.submit.settings.batch {
-                reopen(conn, batch, &[&self.submit.id], self.submit.at)?;
-            }
-            for edge in stranded_by(conn, [&self.ended_id])?.into_values().flatten() {
-                let task_id = edge.task_id;
-                wait_for_retry(conn, &task_id, &self.ended_id, &self.submit.id, self.submit.at)?;
-            }
-            for follower in &self.followers {
-                follower.run(conn)?;
-            }
-        }
-        Ok(Retried::Submitted(submitted))
     }
 }
 

@@ -12,9 +12,9 @@ use leasehold::internal::domain::transition::{
     DispatchPatch, DispatchPrecondition, Principal, Transition, TransitionResult,
 };
 use leasehold::internal::store::ops::{
-    ChangeDispatch, Prune, Pruned, Rejected, Resent, Retried, Retry, RetryNotification,
-    SettleNotification, StepRecord, StoreSteps, Submit, Submitted, TakeNotification, Taken,
-    list_steps, notification_of, settled_notifications,
+    ChangeDispatch, Fate, Prune, Pruned, Rejected, Resent, RetriedTasks, RetryNotification,
+    RetryTasks, Root, SettleNotification, StepRecord, StoreSteps, Submit, Submitted,
+    TakeNotification, Taken, list_steps, notification_of, settled_notifications,
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -252,6 +252,10 @@ impl Sequence {
     }
 
     pub(super) fn retry(&mut self, ended: &str) -> Checked {
+        // The client refuses such a task before it writes.
+        if !self.oracle.tasks[ended].status.is_terminal() {
+            return Ok(());
+        }
         let (id, now) = (self.new_id(), self.oracle.now);
         let spec = TaskSpec::check(&task(), &kit::rules()).unwrap();
         let submit = Submit {
@@ -263,13 +267,13 @@ impl Sequence {
             at: now,
             transition_id: self.transition_id(0),
         };
-        let result = self.write(&Retry { ended_id: ended.into(), submit, followers: Vec::new() });
-        let status = self.oracle.tasks[ended].status;
-        if !status.is_terminal() {
-            prop_assert_eq!(result, Retried::NotEnded(status));
-            return Ok(());
-        }
-        prop_assert_eq!(result, Retried::Submitted(Submitted::New));
+        let result = self.write(&RetryTasks {
+            roots: vec![Root { id: ended.into(), is_required: true, latest_id: None }],
+            copies: std::sync::Arc::new([(ended.to_owned(), Some(submit))].into()),
+            at: now,
+        });
+        let copied = vec![(ended.to_owned(), Fate::Copied(Submitted::New))];
+        prop_assert_eq!(result, RetriedTasks::Done(copied));
         let again = Task { parent: Some(ended.into()), ..Task::queued_at(now) };
         self.oracle.tasks.insert(id.clone(), again);
         self.ids.push(id);

@@ -16,7 +16,7 @@ use crate::store::sets::Ids;
 
 /// Why a task cannot run again.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Obstacle {
+pub enum Obstacle {
     /// The caller could not build a new task from it.
     NoCopy,
     /// This dependency has ended without completing. It has no status if it was removed.
