@@ -3,6 +3,18 @@
 /// This version with its commit, if that is known: `0.2.0 (1a2b3c4)`.
 pub const VERSION: &str = env!("BUILD_VERSION");
 
+/// The oldest release whose workers may run beside this program.
+pub const OLDEST_SUPPORTED: &str = "0.11.0";
+
+/// How to replace a worker that is older than that, without running its tasks again.
+pub const REPLACE_WORKER: &str = "run `leasehold stop --detach` there, which leaves its tasks running, and then `leasehold start` \
+     with that worker's options";
+
+/// Whether a worker of this build keeps this program from writing to the store.
+pub fn is_unsupported(build: &Build) -> bool {
+    build.is_older_than(&Build { version: OLDEST_SUPPORTED.into(), committed_at: None })
+}
+
 /// One build of leasehold.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]

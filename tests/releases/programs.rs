@@ -7,7 +7,7 @@ use testkit::places::Engine;
 use crate::releases::fixture::{FORMAT_1, FORMAT_2, Fixture, on_release, output_of, schema};
 
 const SUBMIT: [&str; 2] = ["submit", "agent"];
-const STOP: &str = "run `leasehold stop` there";
+const STOP: &str = "run `leasehold stop --detach` there";
 
 #[track_caller]
 fn assert_only_readable(store: &Fixture, step: &str) {
@@ -52,6 +52,11 @@ fn only_a_live_worker_older_than_0_11_blocks_a_migrated_store() {
         store.run(&SUBMIT);
         worker.run("UPDATE leasehold_workers SET version = '0.10.0' WHERE worker_id = 'ours'");
         assert_only_readable(store, &format!("on gpu1; {STOP}"));
+        for view in [&[][..], &["doctor"]] {
+            let shown = String::from_utf8(store.command(view).output().unwrap().stdout).unwrap();
+            let words = Vec::from_iter(shown.split_whitespace());
+            assert!(words.join(" ").contains(STOP), "{shown}");
+        }
         worker.run("UPDATE leasehold_workers SET left_at = 1");
         store.run(&SUBMIT);
         worker.run(

@@ -207,7 +207,7 @@ class UpgradeTest(unittest.TestCase):
         for verb in (["restart"], ["submit", "agent"]):
             refusal = home.execute("leasehold", *verb)
             self.assertEqual(refusal.returncode, 1, refusal)
-            self.assertRegex(refusal.stderr, "older than 0.11.0.*`leasehold stop")
+            self.assertRegex(refusal.stderr, "older than 0.11.0.*`leasehold stop --detach`")
         home.execute(TOO_OLD, "list").check_returncode()
         home.run("stop", "--detach")
         home.run("start")

@@ -1,4 +1,4 @@
-//! Finds programs older than [`OLDEST`] that are still using a store. Nothing is written to such a store.
+//! Finds programs older than [`OLDEST_SUPPORTED`] that are still using a store. Nothing is written to such a store.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
@@ -9,7 +9,7 @@ use diesel::sql_types::{Binary, Double, Text};
 
 use super::stand_ins;
 use crate::clock::{Clock, SystemClock};
-use crate::domain::build::Build;
+use crate::domain::build::{Build, OLDEST_SUPPORTED, REPLACE_WORKER, is_unsupported};
 use crate::domain::lease::DEFAULT_HEARTBEAT_TTL;
 use crate::process::file_users::users_of;
 use crate::store::engine::AnyConn;
@@ -17,9 +17,6 @@ use crate::store::erased::with_stand_ins;
 use crate::store::inspect::Verdict;
 use crate::store::prelude::*;
 use crate::store::schema::{leasehold_workers, workers};
-
-/// The oldest release whose workers may run beside this program.
-const OLDEST: &str = "0.11.0";
 
 /// Returns the reason why a store in this state cannot be written to now, with the step to take.
 pub(crate) fn obstacle(conn: &mut AnyConn, verdict: &Verdict) -> QueryResult<Option<String>> {
@@ -38,8 +35,8 @@ pub(crate) fn obstacle(conn: &mut AnyConn, verdict: &Verdict) -> QueryResult<Opt
         if left > 0.0 && connection_ages(conn)?.iter().any(may_have_written) {
             let host = host.as_deref().unwrap_or("an unknown host");
             return Ok(Some(format!(
-                "a worker older than {OLDEST} is running on {host}; run `leasehold stop` there, or end its process or service, \
-                 then try again (a killed worker counts for up to {left} s more)"
+                "a worker older than {OLDEST_SUPPORTED} is running on {host}; {REPLACE_WORKER}. If it is no background worker, \
+                 end its process or service (a killed worker counts for up to {left} s more)"
             )));
         }
     }
@@ -53,10 +50,9 @@ fn older_workers(conn: &mut AnyConn) -> QueryResult<Vec<(Option<String>, f64)>> 
         .select((dsl::worker_id, dsl::version, dsl::host))
         .filter(dsl::left_at.is_null())
         .load(conn)?;
-    let build = |version: String| Build { version, committed_at: None };
     let mut older = Vec::new();
     for (id, version, host) in reports {
-        if version.is_none_or(|version| build(version).is_older_than(&build(OLDEST.into()))) {
+        if version.is_none_or(|version| is_unsupported(&Build { version, committed_at: None })) {
             let heartbeat = workers::table.find(id).select(workers::last_heartbeat_at);
             older.extend(heartbeat.first(conn).optional()?.map(|at: f64| (host, at)));
         }

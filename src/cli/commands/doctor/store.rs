@@ -6,6 +6,7 @@ use std::path::Path;
 
 use leasehold::client::{EngineFacts, HeldBack, WorkerInfo};
 use leasehold::internal::clock::{Clock, SystemClock};
+use leasehold::internal::domain::build::{REPLACE_WORKER, is_unsupported};
 use leasehold::internal::domain::kill_deadline::LeaseTimes;
 use leasehold::internal::domain::lease::is_live;
 use leasehold::internal::domain::pause::{Pause, Scope};
@@ -227,7 +228,15 @@ async fn live_workers(queue: &Queue) -> Result<String, Trouble> {
     let (now, ttl) = (SystemClock.now(), Config::default().heartbeat_ttl);
     let mut live = queue.workers().await?;
     live.retain(|listed| is_live(listed.worker.last_heartbeat_at, listed.left_at, now, ttl));
+    let builds = queue.worker_builds().await?;
     for WorkerInfo { worker, trouble, .. } in &live {
+        if let Some(build) = builds.get(&worker.worker_id).filter(|build| is_unsupported(build)) {
+            let what = format!(
+                "worker {} has version {}, so this program cannot write to the store",
+                worker.worker_id, build.version
+            );
+            return Err(problem(what, REPLACE_WORKER));
+        }
         if let Some(trouble) = trouble {
             let what = format!("worker {} cannot start tasks: {trouble}", worker.worker_id);
             return Err(problem(what, "fix that: the worker retries automatically"));

@@ -2,7 +2,7 @@
 
 use jiff::tz::TimeZone;
 use leasehold::client::TaskGroup;
-use leasehold::internal::domain::build::Build;
+use leasehold::internal::domain::build::{Build, REPLACE_WORKER, is_unsupported};
 use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::domain::missed::{MissedCause, MissedRuns};
 use leasehold::internal::domain::pause::{Pause, Scope};
@@ -119,7 +119,11 @@ async fn older_workers(queue: &Queue, board: &Board) -> Result<Option<String>, E
         [one] => ("A worker is".into(), one.as_str()),
         many => (format!("{} workers are", many.len()), "see `leasehold workers`"),
     };
-    Ok(Some(format!(
-        "{subject} older than this program: {which}. Tasks with newer options will wait until you run `leasehold restart` there."
-    )))
+    let mut running = board.workers.iter().filter_map(|worker| builds.get(&worker.id));
+    let effect = if running.any(is_unsupported) {
+        format!("This program cannot write to the store until you {REPLACE_WORKER}")
+    } else {
+        "Tasks with newer options will wait until you run `leasehold restart` there".into()
+    };
+    Ok(Some(format!("{subject} older than this program: {which}. {effect}.")))
 }
