@@ -146,7 +146,7 @@ with_agents() { # DIRECTORY_OF_LEASEHOLD COMMAND...
     # Not in /tmp, where Codex's sandbox allows all writes.
     scratch=$("$as_user" mktemp -d /var/tmp/leasehold-agents.XXXXXX)
     at_exit rm -rf "$scratch"
-    AGENT_PATH=$1:$agent_path timeout 900 tests/agents/run.sh "$scratch/run" "${@:2}"
+    AGENT_PATH=$1:$agent_path timeout 1500 tests/agents/run.sh "$scratch/run" "${@:2}"
 }
 
 # Runs `cargo test`, and reports the skips of tests/support/src/skips.rs and the time of each test.

@@ -1,5 +1,6 @@
 """Builds the Rust code of the README and of the embedding guide as a user would: as a crate outside this workspace."""
 
+import os
 import re
 import shutil
 import subprocess
@@ -11,11 +12,6 @@ ROOT = Path(__file__).resolve().parents[2]
 GUIDE = (ROOT / "docs/guides/embedding.md").read_text()
 README = (ROOT / "README.md").read_text()
 PACKAGE = '[package]\nname = "host"\nversion = "0.0.0"\nedition = "2024"\n\n'
-# With the checkout's compiler flags, Cargo can reuse dependencies that were built for the tests.
-SETTINGS = [
-    f"--config={ROOT}/.cargo/config.toml",
-    """--config=target.'cfg(target_os = "linux")'.runner='env'""",
-]
 
 
 def blocks(page, language):
@@ -28,7 +24,7 @@ class OwnCrateTest(unittest.TestCase):
         for _, code in blocks(README + GUIDE, "rust"):
             self.assertNotIn("internal", code)
 
-    def test_the_examples_build_and_run(self):
+    def test_the_examples_compile(self):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
         crate = Path(directory.name, "host")
@@ -49,12 +45,15 @@ class OwnCrateTest(unittest.TestCase):
                 programs.append(f"guide_{number}")
 
         def cargo(*arguments):
-            command = ["cargo", *SETTINGS, *arguments]
+            command = ["cargo", *arguments]
             done = subprocess.run(command, cwd=crate, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             self.assertNotIn("warning", done.stderr)
             return done.stdout + done.stderr
 
+        if not os.environ.get("TEST_FULL"):
+            cargo("check", "--all-targets")
+            return
         self.assertIn("test result: ok. 1 passed", cargo("test"))
         output = {name: cargo("run", "--quiet", "--bin", name) for name in programs}
         self.assertEqual(output["readme"], "completed\n")

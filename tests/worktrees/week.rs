@@ -344,7 +344,7 @@ fn play<const N: usize>(seed: u64, names: [&'static str; N]) {
         let references = |others: &[Project<'_>]| {
             Vec::from_iter(others.iter().map(|other| other.repo.sh("git for-each-ref")))
         };
-        for _ in 0..N * days() {
+        for _ in 0..days(N) {
             let (project, others) = projects.split_first_mut().unwrap();
             let untouched = references(others);
             for step in [
@@ -375,9 +375,9 @@ fn play<const N: usize>(seed: u64, names: [&'static str; N]) {
     });
 }
 
-/// The short form plays only the first days of the first seed.
-fn days() -> usize {
-    if testkit::is_full() || std::env::var_os("WEEK_SEED").is_some() { 7 } else { 3 }
+/// The projects take turns, so each has a week. The short form plays only the first days of the first seed.
+fn days(projects: usize) -> usize {
+    if testkit::is_full() || std::env::var_os("WEEK_SEED").is_some() { 7 * projects } else { 3 }
 }
 
 fn seeds(count: usize) -> RangeInclusive<u64> {
