@@ -241,10 +241,7 @@ impl TaskSettings {
 
     /// Turns the sizes that a batch has filled into numbers.
     pub(crate) fn resolve_sizes(&mut self) -> Result<(), SettingsRefusal> {
-        if !self.options.size_texts.is_empty() {
-            self.options.resolve_sizes(&mut self.gpus)?;
-        }
-        Ok(())
+        self.options.resolve_sizes(&mut self.gpus)
     }
 
     /// The URL of the remote that a worker may clone for the task.

@@ -47,11 +47,11 @@ impl TaskOptions {
         }
     }
 
-    /// Turns the filled texts into numbers. An empty text reserves nothing.
+    /// Turns the filled texts into numbers. An empty text reserves nothing, and an invalid one stays, so that a later call
+    /// refuses it too.
     pub(crate) fn resolve_sizes(&mut self, gpus: &mut Option<u32>) -> Result<(), SettingsRefusal> {
-        let mut texts = std::mem::take(&mut self.size_texts);
         for setting in SIZE_FIELDS {
-            let Some(given) = texts.remove(setting) else { continue };
+            let Some(given) = self.size_texts.get(setting).cloned() else { continue };
             let text = Some(given.trim()).filter(|text| !text.is_empty()).unwrap_or("0");
             let count = || parse_count(text).map(|count| (count > 0).then_some(count));
             let resolved = match setting {
@@ -62,6 +62,7 @@ impl TaskOptions {
             };
             let given = || format!("{:?}", excerpt(&given));
             resolved.map_err(|rule| SettingsRefusal { setting, given: given(), rule })?;
+            self.size_texts.remove(setting);
         }
         Ok(())
     }

@@ -64,14 +64,13 @@ fn move_variables(conn: &mut AnyConn) -> QueryResult<()> {
     }
 }
 
-/// Renames `data.run_id` in the payload of a notification that this format stored. The conversion leaves payloads as they are.
+/// Renames `data.run_id` in the payload of a notification that an earlier format stored. Some have `data.task_id` too.
 pub(crate) fn with_task_id(payload: String) -> String {
     let Ok(Value::Object(mut fields)) = json::parse(&payload) else { return payload };
     if let Some(Value::Object(data)) = fields.get_mut("data")
-        && !data.contains_key("task_id")
         && let Some(id) = data.shift_remove("run_id")
     {
-        data.insert("task_id".into(), id);
+        data.entry("task_id".into()).or_insert(id);
         return json::dumps(&fields);
     }
     payload
