@@ -27,9 +27,9 @@ pub(crate) fn is_gone(path: &Path) -> bool {
     is_transient(path) && matches!(path.try_exists(), Ok(false))
 }
 
-/// The directory for this process's temporary files. A worker outlives that of the shell that started it.
+/// The directory for this process's temporary files. A worker or a task may outlive that of the shell that it came from.
 pub(crate) fn temp_dir() -> PathBuf {
-    Some(env::temp_dir()).filter(|own| !is_gone(own)).unwrap_or_else(|| DEFAULT_TEMP.into())
+    Some(env::temp_dir()).filter(|own| own.is_dir()).unwrap_or_else(|| DEFAULT_TEMP.into())
 }
 
 /// Resolves the transient links in a variable's value, which may be a path or a list of them.

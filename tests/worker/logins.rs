@@ -72,6 +72,18 @@ fn what_has_vanished_is_replaced_and_named_in_the_log() {
 }
 
 #[test]
+fn a_merge_does_not_need_the_temporary_directory_of_its_shell() {
+    on_sqlite(|bench| {
+        let line = "set -e; git init -qb main shop; cd shop; git config user.name t; git config user.email t@example.com
+            git commit -q --allow-empty -m First; mkdir ~/scratch
+            TMPDIR=~/scratch lh add --name page --merge --check true 'touch page'; rmdir ~/scratch
+            lh worker --until-empty; git ls-tree --name-only leasehold-merged/main >~/seen";
+        done(bench, line);
+        assert_eq!(bench.lines("seen"), ["page"]);
+    });
+}
+
+#[test]
 fn a_forwarded_agent_is_a_warning_for_a_worker_that_fetches_over_ssh() {
     on_sqlite(|bench| {
         for (variables, url, warns) in [
