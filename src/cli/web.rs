@@ -93,7 +93,6 @@ fn site(options: &WebOptions) -> Result<Site, Failure> {
     for name in &options.host_name {
         match PublicUrl::of_host_name(name) {
             Some(origin) => names.push(origin),
-            // Earlier releases start with any text.
             None => failure::say(&format!(
                 "warning: ignoring --host-name {:?}: give one NAME or NAME:PORT, or use --public-url for a URL with a path",
                 excerpt(name)

@@ -215,7 +215,7 @@ impl Queue {
                 zone: schedule.zone.clone(),
                 reason,
             };
-            // Workers of earlier releases leave only this note.
+            // Older stores have only this note.
             if let Some((note, at)) = schedule.note.clone().zip(schedule.fired_at)
                 && !spans.iter().any(|span| span.schedule == schedule.name && span.last_at >= at)
             {

@@ -22,7 +22,7 @@ use crate::store::StoreUrl;
 const HAS_SECRETS: &[u8] = b"\0secrets\n";
 /// The end of each file, which shows that it is whole.
 const END: &[u8] = b"\0end\n";
-/// Begins the entry with the server of a secret URL. To earlier releases, that is a harmless variable.
+/// Begins the entry with the server of a secret URL.
 const SERVER_OF: &[u8] = b"LEASEHOLD_SERVER_OF_";
 
 /// The directory for the snapshots of a store. Only an SQLite store that exists has one.

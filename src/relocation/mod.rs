@@ -1,7 +1,6 @@
 //! Lets a queue continue in another state directory, or on another machine.
 //!
-//! The store names snapshots, worktrees and the user's directories by absolute paths, and older workers rely on that. So the paths
-//! are rewritten:
+//! The store names snapshots, worktrees and the user's directories by absolute paths. So the paths are rewritten:
 //!
 //! * `follow.rs` does it for the files that came along with the state directory. That needs no decision, so it is automatic.
 //! * `repair.rs` changes what tasks run with, so only `leasehold relocate` does it.

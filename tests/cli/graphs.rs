@@ -6,7 +6,6 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use leasehold::client::{HistoryFate, LeftOutReason, RetryOptions, RetryReport, Selection};
-use leasehold::internal::QueueExt;
 use leasehold::internal::clock::Clock;
 use leasehold::internal::domain::pruning::Pruning;
 use leasehold::internal::domain::run::Attempt;

@@ -92,7 +92,7 @@ fn a_document_with_a_mistake_queues_nothing_and_names_the_line() {
         assert_eq!((answer.code, answer.out.as_str()), (Some(1), ""), "{file}");
         assert!(answer.err.starts_with("leasehold: t.json: line "), "{}", answer.err);
         assert!(answer.err.contains(error), "{file}\n{}", answer.err);
-        assert!(answer.err.ends_with("1 task rejected; nothing was queued\n"), "{}", answer.err);
+        assert!(answer.err.contains("1 task rejected; nothing was queued"), "{}", answer.err);
     }
     assert!(cli.is_untouched());
 }

@@ -148,7 +148,7 @@ fn a_new_column_tells_rows_apart_only_if_it_is_used() {
         for rows in ["lr,seed,note\n1,1,c\n1,2,d\n", "seed,lr\n2,1\n"] {
             assert!(append(rows, "").contains("nothing added"), "{rows}");
         }
-        fs::write(bench.file("r.jsonl"), "{\"lr\": 1, \"seed\": 1},\n{\"lr\": 1, \"seed\": 2},\n")
+        fs::write(bench.file("r.jsonl"), "{\"lr\": 1, \"seed\": 1}\n{\"lr\": 1, \"seed\": 2}\n")
             .unwrap();
         let lines = "lh add --name s --append --each r.jsonl -- echo {lr} {seed}";
         assert_says(bench, lines, 0, "nothing added");

@@ -70,7 +70,7 @@ fn a_killed_worker_is_restarted_with_its_task_and_the_setting_of_parallel() {
 fn a_restart_changes_only_what_is_given() {
     on_sqlite(|bench| {
         let _background = Background::start(bench, &["-j37", "--advertise", "ssd"]);
-        let mut restart = bench.program(["restart", "--keep_mib", "9"]);
+        let mut restart = bench.program(["restart", "--keep-mib", "9"]);
         assert!(restart.env("LEASEHOLD_GPUS", "none").output().unwrap().status.success());
         let said = printed(bench, &["restart", "--advertise=hdd"]);
         let notes = "replaced --advertise=ssd\nkept --concurrency=37 --keep-mib=9 $LEASEHOLD_GPUS;";

@@ -66,7 +66,7 @@ impl AllowOption {
             for entry in AllowList::parse(&list).names() {
                 match expanded(entry) {
                     Ok(entry) => entries.push(entry),
-                    // Earlier releases started with such an entry.
+                    // Ignoring it allows less, and need not keep the worker from starting.
                     Err(why) => warn_once(format!("warning: {source}: ignoring {entry:?}: {why}")),
                 }
             }

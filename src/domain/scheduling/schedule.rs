@@ -59,7 +59,7 @@ pub struct ScheduledTask {
     pub name: String,
     /// Its priority.
     pub priority: i32,
-    /// Who added the schedule. Earlier releases ignore it.
+    /// Who added the schedule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub submitter: Option<String>,
 }

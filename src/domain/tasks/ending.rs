@@ -212,7 +212,7 @@ impl Ending {
 
     fn warn(&mut self, grounds: Grounds) {
         if let Some(warnings) = grounds.warnings().filter(|_| self.status == Status::Completed) {
-            // Earlier releases find such a task by this prefix.
+            // An index finds such a task by this prefix.
             self.reason.summary = format!("{ATTENTION}{warnings}");
             self.reason.set_grounds(&grounds);
         }

@@ -223,8 +223,7 @@ impl Reason {
         Grounds::among(&self.evidence_refs).unwrap_or_default()
     }
 
-    /// Replaces the grounds. They share a piece of evidence where they can, since earlier releases read an agent's outcome only
-    /// if it is the only piece.
+    /// Replaces the grounds. They share the first piece of evidence, if there is one.
     pub(crate) fn set_grounds(&mut self, grounds: &Grounds) {
         remove(&mut self.evidence_refs);
         // Not every reader masks the evidence.

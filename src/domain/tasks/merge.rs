@@ -41,7 +41,7 @@ pub(crate) struct MergeRequest {
     pub is_rebuild: bool,
     /// Whether the result had been discarded.
     pub is_restored: bool,
-    /// If a user has asked for the merge, the reasons for attention that the task had then, as earlier releases read them.
+    /// If a user has asked for the merge, the reasons for attention that the task had then. Older rows have only this form.
     pub accepted: Option<String>,
     /// The same, one by one.
     #[serde(skip_serializing_if = "Vec::is_empty")]

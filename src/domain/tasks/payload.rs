@@ -65,7 +65,7 @@ fn fields(spec: &TaskSpec, settings: &TaskSettings, stdin: Option<&[u8]>) -> Val
     }
     // A repeated submit may come from another shell.
     let cwd = settings.cwd.clone().filter(|_| !settings.is_cwd_implied);
-    // Releases without default worktrees have stored the hash of the same submit.
+    // Stored hashes of the same submit lack the default worktree.
     let has_default_worktree = settings.worktree.as_ref().is_some_and(|options| options.is_default);
     let target = if has_default_worktree { DEFAULT_TARGET } else { &spec.execution_target };
     let mut settings = settings.clone();
