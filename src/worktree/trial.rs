@@ -139,7 +139,7 @@ fn isolator(queue: Vec<PathBuf>) -> Isolator {
     Isolator { may_share_proc: may_share_proc(&here), path: here.path, queue }
 }
 
-/// A [`Trial`] whose commands are isolated as those of a merge would be, and whose code can be broken.
+/// A prepared tree whose commands are isolated as those of a merge would be, and whose code can be broken.
 pub struct IsolatedTrial {
     /// The command that was returned last.
     isolated: Option<Isolated>,
