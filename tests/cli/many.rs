@@ -83,7 +83,9 @@ fn a_document_with_a_mistake_queues_nothing_and_names_the_line() {
         (format!("[\n{good},\n{good}\n"), "line 3: it is not valid JSON: EOF"),
         (format!("{{\"tasks\": [\n{good},\n{good}\n]}}"), "line 1: "),
         ("{\n  “action_kind”: 1\n}".into(), "typographic quotes"),
-        (format!("```json\n[\n{good},\n{good}\n]\n```"), "line 1: expected a JSON object"),
+        (format!("```json\n[\n{good},\n{good}\n]\n```"), "remove the Markdown code fence"),
+        (format!("```json\n{good}\n{good}\n```"), "remove the Markdown code fence"),
+        (format!("{good},\n{good}\n"), "remove the comma"),
         (format!("[{good}]\n[\n{good}, // why\n{good}]"), "JSON has no comments"),
         ("{'action_kind': 'agent'}".into(), "double quotes"),
     ] {

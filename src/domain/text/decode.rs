@@ -142,6 +142,7 @@ pub fn json_advice(text: &str, error: &serde_json::Error) -> Option<&'static str
     match next {
         "#" | "/" => Some("JSON has no comments"),
         "}" | "]" if follows_comma() => Some("remove the comma before the closing bracket"),
+        "," if line.ends_with("},") && rest.len() == 1 => Some("remove the comma after the object"),
         "'" => Some("JSON strings need double quotes"),
         _ if ["True", "False", "None"].iter().any(|word| rest.starts_with(word)) => {
             Some("JSON spells these true, false and null")

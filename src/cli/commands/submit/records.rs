@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::io::{self, BufRead};
 
 use leasehold::client::MOST_TOGETHER;
-use leasehold::internal::domain::decode::{json_advice, line_at, lookalike};
+use leasehold::internal::domain::decode::{fence_advice, json_advice, line_at, lookalike};
 use leasehold::internal::domain::notation::excerpt;
 use serde::de::IgnoredAny;
 use serde_json::Deserializer;
@@ -49,13 +49,13 @@ impl<R: BufRead> Records<R> {
         let mut start = Vec::from_iter(wait_for_line(&mut lines)?);
         let is_document = match start.first().map(shape) {
             None | Some(Shape::Object) => false,
-            Some(Shape::Array) => true,
+            Some(Shape::Document) => true,
             // A bad first line of JSON Lines must not block the others.
             Some(first) => {
                 start.extend(wait_for_line(&mut lines)?);
                 match start.get(1).map(shape) {
                     None | Some(Shape::Object) => false,
-                    Some(Shape::Array | Shape::OpenObject) => true,
+                    Some(Shape::Document | Shape::OpenObject) => true,
                     Some(Shape::Other) => first == Shape::OpenObject,
                 }
             }
@@ -88,7 +88,8 @@ impl<R: BufRead> Records<R> {
 /// What a line begins with.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shape {
-    Array,
+    /// An array, a code fence, or an object and a comma. The lines after it are no JSON Lines, even if some look so.
+    Document,
     Object,
     /// An object that does not end in this line.
     OpenObject,
@@ -98,7 +99,9 @@ enum Shape {
 fn shape(line: &Line) -> Shape {
     let bytes = line.bytes.as_deref().unwrap_or_default().trim_ascii_start();
     match bytes.first() {
-        Some(b'[') => Shape::Array,
+        Some(b'[') => Shape::Document,
+        Some(b'`') if bytes.starts_with(b"```") => Shape::Document,
+        Some(b'{') if bytes.ends_with(b"},") => Shape::Document,
         Some(b'{') => match serde_json::from_slice::<IgnoredAny>(bytes) {
             Ok(_) => Shape::Object,
             Err(error) if error.is_eof() => Shape::OpenObject,
@@ -232,7 +235,7 @@ pub(crate) fn advised(mut refused: Refused, text: &str) -> Refused {
     let start = text.trim_ascii_start();
     let mut values = Deserializer::from_str(text).into_iter::<&RawValue>();
     if !start.starts_with(['{', '[']) {
-        let advice = lookalike(&start[..start.ceil_char_boundary(1)]);
+        let advice = lookalike(&start[..start.ceil_char_boundary(1)]).or(fence_advice(start));
         refused.reason = format!("expected a JSON object, found {:?}", excerpt(start));
         refused.reason.extend(advice.map(|advice| format!("; {advice}")));
         refused.is_other_format = true;
