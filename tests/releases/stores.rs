@@ -282,6 +282,18 @@ fn an_attempt_of_format_1_that_ended_after_its_worker_counts_unless_it_lacks_its
 }
 
 #[test]
+fn an_attempt_of_format_1_with_unreadable_settings_does_not_complete() {
+    let store = Fixture::load(FORMAT_1_MORE, Engine::Sqlite);
+    let id = store.id("unchecked");
+    let damage = format!(
+        r#"UPDATE leasehold_runs SET settings = '{{"contract": 1}}' WHERE run_id = '{id}'"#
+    );
+    store.place.raw().run(&damage);
+    store.run(&["worker", "--until-empty"]);
+    assert_eq!(store.json(&["show", id])["status"], "failed");
+}
+
+#[test]
 fn a_pending_notification_is_sent_with_its_task_id() {
     on_all(|store| {
         let tell = r#"mkdir bin; printf '#!/bin/sh\n(cat; echo; echo $LEASEHOLD_TASK_ID $LEASEHOLD_ATTEMPT) >new; mv new told' >bin/tell

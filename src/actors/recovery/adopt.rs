@@ -227,7 +227,8 @@ async fn unless_unchecked(services: &Services, dir: &AttemptDir, outcome: Outcom
     if dir.is_format_1()
         && matches!(&outcome, Outcome::Ended(ending) if ending.exit_code == 0)
         && let Some(stored) = services.read(|| find_settings(dir.task_id().to_owned())).await
-        && stored.settings.is_ok_and(|settings| settings.contract.is_some())
+        // Unreadable settings may have a check too.
+        && !stored.settings.is_ok_and(|settings| settings.contract.is_none())
     {
         let why = "its worker was upgraded before it ran the checks";
         return Outcome::Requeued(Reason::new(ReasonCode::SHUTDOWN, why));
