@@ -3,7 +3,7 @@
 import json
 import re
 
-from pair import BOX, LAPTOP, PROGRAM, team
+from pair import BOX, LAPTOP, team
 from support import (
     CLAUDE,
     HOLD,
@@ -72,9 +72,8 @@ class EarlierBoxTest(Story, RemoteTest):
 
     def test_running_tasks_and_open_results_survive_its_upgrade(self):
         BOX.write(".local/bin/claude", CLAUDE, 0o755)
-        # A copy, as `init --install` leaves it.
-        BOX.run(f"leasehold stop && cp --remove-destination {PROGRAM} .local/bin")
-        BOX.run("leasehold start --concurrency 8")
+        # The program is a link, whose target outlives the upgrade.
+        BOX.run("leasehold restart --concurrency 8")
         work("merged", "touch merged", "--merge")
         work("wanted", "touch wanted")
         work("unwanted", "touch unwanted")

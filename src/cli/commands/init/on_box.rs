@@ -66,8 +66,9 @@ fn check_agents(host: &str) -> Result<(), Failure> {
 
 /// Starts a worker that outlives this login, or moves a running one to a program that was just installed.
 fn start_worker(store: &StoreOption, state: &StateOption) -> Result<(), Failure> {
+    let program = std::env::current_exe()?;
     let run = |verb: &[&str]| {
-        let mut command = Command::new(std::env::current_exe()?);
+        let mut command = Command::new(&program);
         command
             .args(verb)
             .env_clear()
@@ -80,17 +81,16 @@ fn start_worker(store: &StoreOption, state: &StateOption) -> Result<(), Failure>
         Ok::<_, Failure>(command.status()?.success())
     };
     let is_started = match Place::of(&store.url_for_writing()?, state)?.worker()? {
-        Some(worker) if is_replaced(worker.as_raw_pid()) => run(&["restart"])?,
+        // A program that was replaced has the suffix " (deleted)".
+        Some(worker) if program_of(worker.as_raw_pid()).is_some_and(|old| old != program) => {
+            run(&["restart"])?
+        }
         Some(_) => return out::print("a worker is already running\n"),
         None => {
             logout_of(&own_cgroups()).is_some() && run(&["service", "install"])? || run(&["start"])?
         }
     };
     is_started.then_some(()).ok_or(Failure::Refused("no worker was started".into()))
-}
-
-fn is_replaced(worker: i32) -> bool {
-    program_of(worker).is_some_and(|program| !program.exists())
 }
 
 /// Installs the packages in the checkout too, for tasks without a worktree.
