@@ -45,7 +45,7 @@ class OwnCrateTest(unittest.TestCase):
                 programs.append(f"guide_{number}")
 
         def cargo(*arguments):
-            command = ["cargo", *arguments]
+            command = ["cargo", "--config=profile.dev.debug=false", *arguments]
             done = subprocess.run(command, cwd=crate, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
             self.assertNotIn("warning", done.stderr)

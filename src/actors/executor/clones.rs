@@ -84,7 +84,8 @@ impl OwnClone {
         first: String,
     ) -> Option<String> {
         let (objects, branch) = (self.objects.clone(), branch.to_owned());
-        let (is_reply, sent) = (settings.reply_to().is_some(), settings.options.base_tip.clone());
+        let is_reply = settings.reply_to().is_some();
+        let sent = settings.options.base_tip.clone();
         let find = move || {
             if is_reply {
                 // A reply may also ask for `origin/main`.

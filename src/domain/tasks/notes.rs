@@ -36,7 +36,7 @@ pub(crate) struct Change {
     pub text: String,
 }
 
-/// What is stored of a value that was copied from a shell.
+/// How a value that was copied from a shell is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Copied {
     Hidden,
