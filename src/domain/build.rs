@@ -7,8 +7,8 @@ pub const VERSION: &str = env!("BUILD_VERSION");
 pub const OLDEST_SUPPORTED: &str = "0.11.0";
 
 /// How to replace a worker that is older than that, without running its tasks again.
-pub const REPLACE_WORKER: &str = "run `leasehold stop --detach` there, which leaves its tasks running, and then `leasehold start` \
-     with that worker's options";
+pub const REPLACE_WORKER: &str = "run `leasehold restart` there, if it is the store's only worker and runs in the background. \
+     Otherwise let the running tasks end, and stop every such worker";
 
 /// Whether a worker of this build keeps this program from writing to the store.
 pub fn is_unsupported(build: &Build) -> bool {

@@ -7,7 +7,7 @@ use testkit::places::Engine;
 use crate::releases::fixture::{FORMAT_1, FORMAT_2, Fixture, on_release, output_of, schema};
 
 const SUBMIT: [&str; 2] = ["submit", "agent"];
-const STOP: &str = "run `leasehold stop --detach` there";
+const STOP: &str = "run `leasehold restart` there";
 
 #[track_caller]
 fn assert_only_readable(store: &Fixture, step: &str) {

@@ -3,8 +3,10 @@
 use std::process::ExitCode;
 
 use clap::Command;
+use futures_executor::block_on;
 use leasehold::Queue;
 use leasehold::internal::QueueExt;
+use leasehold::internal::domain::build::is_unsupported;
 use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::domain::status::Status;
 use rustix::process::{Pid, Signal, kill_process};
@@ -197,7 +199,9 @@ fn restart(
     let typed = options.iter().cloned().chain(resets.then(|| "--reset".into())).collect();
     if let Some(pid) = place.worker()? {
         // Migrate first. If that fails, the old worker keeps renewing the leases of its tasks.
-        drop(store.write(leasehold::Config::default())?);
+        if !block_on(is_only_unsupported_worker(store))? {
+            drop(store.write(leasehold::Config::default())?);
+        }
         if is_of_systemd(pid)? {
             service::check_owner(pid)?;
             service::refuse_options(typed)?;
@@ -220,6 +224,16 @@ fn restart(
         parallel::forget(place);
     }
     Ok(NewWorker::Own { started: start(store, options, variables)?, notes })
+}
+
+/// Whether the store has one worker, which is so old that nothing can be written until it has left.
+async fn is_only_unsupported_worker(store: &StoreOption) -> Result<bool, Failure> {
+    let queue = store.read()?;
+    let builds = queue.worker_builds().await?;
+    let workers = queue.live_workers().await?;
+    // Those of lionagi have no build.
+    let live = Vec::from_iter(workers.iter().filter_map(|worker| builds.get(&worker.id)));
+    Ok(matches!(live[..], [only] if is_unsupported(only)))
 }
 
 impl Stop {

@@ -35,8 +35,8 @@ pub(crate) fn obstacle(conn: &mut AnyConn, verdict: &Verdict) -> QueryResult<Opt
         if left > 0.0 && connection_ages(conn)?.iter().any(may_have_written) {
             let host = host.as_deref().unwrap_or("an unknown host");
             return Ok(Some(format!(
-                "a worker older than {OLDEST_SUPPORTED} is running on {host}; {REPLACE_WORKER}. If it is no background worker, \
-                 end its process or service (a killed worker counts for up to {left} s more)"
+                "a worker older than {OLDEST_SUPPORTED} is running on {host}; {REPLACE_WORKER} \
+                 (a killed worker counts for up to {left} s more)"
             )));
         }
     }

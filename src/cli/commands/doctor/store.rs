@@ -97,7 +97,7 @@ async fn schema(url: &StoreUrl, queue: &Queue) -> Result<String, Trouble> {
         0 => Ok(format!("{url} opens, with {}", plural(schema.applied, "migration"))),
         pending => Err(warning(
             format!("{url} opens, and lacks {}", plural(pending, "migration")),
-            "nothing to do: the next submit or worker applies them",
+            "the next command that writes to the store applies them",
         )),
     }
 }

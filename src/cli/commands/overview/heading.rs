@@ -121,7 +121,7 @@ async fn older_workers(queue: &Queue, board: &Board) -> Result<Option<String>, E
     };
     let mut running = board.workers.iter().filter_map(|worker| builds.get(&worker.id));
     let effect = if running.any(is_unsupported) {
-        format!("This program cannot write to the store until you {REPLACE_WORKER}")
+        format!("This program cannot write to the store: {REPLACE_WORKER}")
     } else {
         "Tasks with newer options will wait until you run `leasehold restart` there".into()
     };
