@@ -73,7 +73,7 @@ fn arrays_and_pretty_printed_objects_are_read_in_any_encoding() {
 }
 
 #[test]
-fn a_document_with_a_mistake_queues_nothing_and_names_the_line() {
+fn a_file_with_a_mistake_queues_nothing_and_names_the_line() {
     let cli = Cli::new(Engine::Sqlite);
     let good = agent("good");
     for (file, error) in [
@@ -88,6 +88,9 @@ fn a_document_with_a_mistake_queues_nothing_and_names_the_line() {
         (format!("{good},\n{good}\n"), "remove the comma"),
         (format!("[{good}]\n[\n{good}, // why\n{good}]"), "JSON has no comments"),
         ("{'action_kind': 'agent'}".into(), "double quotes"),
+        (format!("// tonight\n{good}\n"), "line 1: expected a JSON object"),
+        (format!("{good}\n/*\n{good}\n*/\n"), "line 2: expected a JSON object"),
+        (format!("{good}\n{good},\n{good}\n"), "line 2: it is not valid JSON"),
     ] {
         std::fs::write(cli.place.dir.path().join("t.json"), &file).unwrap();
         let answer = cli.run(&["submit", "--from", "t.json"]);

@@ -22,6 +22,7 @@ use leasehold::internal::{Meter, Stage};
 use leasehold::types::Network;
 use leasehold::{Config, Error, NewTask, Queue, Spec};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use serde::de::IgnoredAny;
 
 use super::lines::{Lines, Step};
 use super::records::{MAX_ATOMIC_BYTES, Record, Records, advised};
@@ -58,8 +59,8 @@ pub(crate) struct FromOptions {
     /// Unknown and repeated fields are rejected. Blank lines and # comments are skipped. A line or an array has at most 16 MiB.
     ///
     /// The ids are printed in the order of the tasks. A rejected task is reported on standard error with its line and the
-    /// reason, and the exit code is 1. In JSON Lines the other tasks are still queued, as they arrive. An array or
-    /// pretty-printed objects are queued as with --atomic.
+    /// reason, and the exit code is 1. In JSON Lines the other tasks are still queued, as they arrive. But a file with a line
+    /// that is not JSON queues nothing. An array or pretty-printed objects are queued as with --atomic.
     ///
     /// After Ctrl-C, it says with which line to continue. If each task has an idempotency_key, you can also run the same
     /// command again, which prints all ids. Tasks without a key would be queued twice.
@@ -82,10 +83,20 @@ impl FromOptions {
     ) -> Result<ExitCode, Failure> {
         let rules = config.submit_rules();
         let lines = open(source)?;
-        let report = Report::new(source, self.json);
-        // Tasks of a file that wait for each other are stored together. A pipe can be read only once.
+        let mut report = Report::new(source, self.json);
+        // A pipe can be read only once.
         let is_file = source != "-" && fs::metadata(source).is_ok_and(|found| found.is_file());
-        let atomic = self.atomic || lines.is_document() || is_file && names_others(source)?;
+        let mut atomic = self.atomic || lines.is_document();
+        if is_file && !atomic {
+            match survey(source, &rules)? {
+                Survey::Independent => {}
+                Survey::Dependent => atomic = true,
+                Survey::Malformed(position, refused) => {
+                    report.answer(position, &Err(refused));
+                    return report.end().map(|()| ExitCode::FAILURE);
+                }
+            }
+        }
         // The line would cover what the user is typing.
         let is_typed = source == "-" && io::stdin().is_terminal();
         let tracker = Tracker::start((!is_typed).then_some("queuing"), Some("queued"));
@@ -108,18 +119,34 @@ impl FromOptions {
     }
 }
 
-/// Whether a task of the file may wait for another one.
-fn names_others(source: &str) -> Result<bool, Failure> {
+/// What a first pass finds in a file of JSON Lines.
+enum Survey {
+    Independent,
+    /// A task may wait for another one, so they are stored together.
+    Dependent,
+    /// This line is not JSON. Nothing is queued, since the corrected file would queue the other lines again.
+    Malformed(Position, Refused),
+}
+
+fn survey(source: &str, rules: &SubmitRules) -> Result<Survey, Failure> {
     let mut lines = open(source)?;
     loop {
-        match lines.next().map_err(|error| unreadable(source, &error))? {
-            Step::Item(Record { text: Ok(text), .. }) => {
-                if text.contains("\"after_task\"") || text.contains("\"after_end\"") {
-                    return Ok(true);
+        let record = match lines.next().map_err(|error| unreadable(source, &error))? {
+            Step::Item(record) => record,
+            Step::Quiet => continue,
+            Step::End => return Ok(Survey::Independent),
+        };
+        match &record.text {
+            Ok(text) if text.contains("\"after_task\"") || text.contains("\"after_end\"") => {
+                return Ok(Survey::Dependent);
+            }
+            Ok(text) if serde_json::from_str::<IgnoredAny>(text).is_ok() => {}
+            _ => {
+                let position = record.position;
+                if let Err(refused) = task_of(record, rules, &mut HashMap::new()) {
+                    return Ok(Survey::Malformed(position, refused));
                 }
             }
-            Step::Item(_) | Step::Quiet => {}
-            Step::End => return Ok(false),
         }
     }
 }
