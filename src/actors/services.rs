@@ -160,7 +160,6 @@ impl Services {
             wake: Some(Box::new(move || due.store_changed())),
             listener: Default::default(),
             second_writer: Default::default(),
-            git_memory: Default::default(),
             differences: Default::default(),
         };
         Queue::of_worker(shared, self.writer.clone(), self.reader.abridged(false))

@@ -117,8 +117,12 @@ impl Queue {
             return Ok(Err(self.why_no_diff(id).await?));
         };
         let is_committed = worktree.is_committed;
-        if let Some(entry) =
-            latest.as_ref().filter(|entry| is_committed && entry.location().is_open())
+        // The diff of merged work with replies is put together from its turns.
+        let is_computed = |entry: &&Entry| {
+            let has_turns = entry.git.is_on_offer() && !entry.stored.work.earlier.is_empty();
+            is_committed && (entry.location().is_open() || has_turns)
+        };
+        if let Some(entry) = latest.as_ref().filter(is_computed)
             && let Some((raw, head)) = open_diff(entry.stored.clone(), limit).await
         {
             let mut changes = Changes::from_git(Worktree { head, ..worktree }, raw, false);

@@ -144,6 +144,8 @@ pub enum LeftOutReason {
     Merged,
     /// git has failed with this error, so nobody can tell whether its work is merged or taken.
     GitFailed(String),
+    /// It was discarded in the last 30 days, so a merge can still bring it back.
+    Restorable,
 }
 
 impl From<Error> for LeftOutReason {
@@ -191,6 +193,7 @@ impl fmt::Display for LeftOutReason {
             Self::AwaitsReply => f.write_str("waiting for a reply; answer or discard it"),
             Self::InMergedBranch(name) => write!(f, "it is in {name}, which you have not merged"),
             Self::GitFailed(error) => write!(f, "its repository cannot be read: {error}"),
+            Self::Restorable => f.write_str("discarded, and kept for 30 days so that you can merge it again; or remove it by name"),
             Self::NotMergedYet => f.write_str("its merge has not completed; merge or discard it"),
             Self::Discarded => f.write_str("it was discarded; name it to retry it anyway"),
             Self::HasResults(name) => {

@@ -189,7 +189,6 @@ pub(crate) struct Shared {
     pub listener: Mutex<Weak<pacer::Listener>>,
     /// The second connection of large submits, once there was one.
     pub second_writer: OnceLock<Writer>,
-    pub git_memory: merge::git_facts::GitMemory,
     pub differences: crate::worktree::code::Differences,
 }
 
@@ -249,7 +248,6 @@ impl Queue {
             wake: None,
             listener: Mutex::default(),
             second_writer: OnceLock::new(),
-            git_memory: Default::default(),
             differences: Default::default(),
         };
         Ok(Queue::of_worker(shared, writer, reader))

@@ -95,9 +95,9 @@ impl Queue {
     ) -> Result<Queued, Error> {
         let Some(asking) = self.asking(to, task.settings.reply_to(), new.key.as_ref()).await?
         else {
-            let rest = Box::pin(self.rest_warning(to)).await?;
+            let edits = Box::pin(self.edits_warning(&self.source_of(to).await?)).await?;
             let mut queued = self.submit_reply(task, caller).await?;
-            queued.warnings.extend(rest);
+            queued.warnings.extend(edits);
             return Ok(queued);
         };
         let unsent = Box::pin(self.send_continuation(&mut task.settings)).await?;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::{Changes, MergedBranch, Queue, WorkSummary};
 use crate::domain::checkouts::Home;
-use crate::domain::merge::Work;
 use crate::domain::secret::masked;
+use crate::domain::series::Version;
 use crate::domain::work::evidence::TestEvidence;
 use crate::domain::worktree::Worktree;
 use crate::error::{Error, InvalidArgument};
@@ -245,12 +245,11 @@ pub async fn merged_review(
         Ok(found) => found,
         Err(error) => return Ok(Err(error.to_string())),
     };
-    let works = || logged.iter().filter_map(|commit| commit.work.as_ref());
+    let works = || logged.iter().filter_map(|commit| commit.result.as_ref());
     let marks = marks(queue).await?;
-    let items = queue.read(work_items(works().map(|it| it.task_id.to_string()).collect())).await?;
-    let turns =
-        queue.read(stored_turns(works().map(|it| it.tree_id.to_string()).collect())).await?;
-    let result = |Work { name, tree_id, task_id, head, .. }: Work| MergedResult {
+    let items = queue.read(work_items(works().map(|it| it.task.to_string()).collect())).await?;
+    let turns = queue.read(stored_turns(works().map(|it| it.work.to_string()).collect())).await?;
+    let result = |Version { name, work: tree_id, task: task_id, head, .. }: Version| MergedResult {
         title: items.get(&*task_id).filter(|item| item.is_agent).map(|item| item.title.clone()),
         reviewed: Reviewed::of(&marks, &tree_id, &head),
         evidence: turns.get(&*tree_id).and_then(|turns| turns.evidence_of(&head)),
@@ -258,8 +257,8 @@ pub async fn merged_review(
         name,
         head: head.to_string(),
     };
-    let commit = |Logged { id, subject, work, is_by_hand }: Logged| {
-        let result = work.map(result);
+    let commit = |Logged { id, subject, result: version, is_by_hand }: Logged| {
+        let result = version.map(result);
         let title = || result.as_ref().map(|it| it.title.as_ref().unwrap_or(&it.name).clone());
         MergedCommit {
             id,

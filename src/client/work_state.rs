@@ -288,7 +288,7 @@ impl Queue {
             destination: &destination.branch,
             conflict: git.branch.conflict.as_deref(),
             rest: Some(&git.branch.rest),
-            old_merged_branch: git.branch.old_merged_branch.as_deref(),
+            failure: git.branch.failure.as_deref(),
             host: stored.tree.imported_host().unwrap_or(&stored.tree.host),
             git_error: git.error.as_deref(),
             evidence: evidence.as_ref(),

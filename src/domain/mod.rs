@@ -10,6 +10,7 @@ mod leases;
 mod notifications;
 pub mod results;
 mod scheduling;
+pub(crate) mod series;
 mod tasks;
 mod text;
 pub mod why;

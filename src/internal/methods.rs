@@ -10,8 +10,8 @@ use crate::adr0071::StateDb;
 use crate::client::merge::MergePlan;
 use crate::client::travel::TravelNotes;
 use crate::client::{
-    ChangeReport, Draft, MergeOptions, MergeReport, NewBatch, NewTask, Queue, Queued, Selection,
-    WaitOptions,
+    ChangeReport, Draft, MergeOptions, MergeReport, MergedBranch, NewBatch, NewTask, Queue, Queued,
+    Selection, WaitOptions,
 };
 use crate::clock::Clock;
 use crate::config::{Config, RuntimeConfig};
@@ -57,6 +57,7 @@ expose!(QueueExt for Queue {
     fn connect(url: &StoreUrl, mode: Mode, config: Config, locks: Option<LockDir>) -> Result<Queue, Error>;
     fn reading_apart(self: Self) -> Result<Queue, Error>;
     fn is_complete(self: &Self) -> bool;
+    fn request_rebuild(self: &Self, branch: &MergedBranch) -> impl Later<Option<(String, bool)>>;
     fn read[Q: Query<Output: Send> + Send + 'static](self: &Self, query: Q) -> impl Later<Q::Output>;
     fn set_concurrency(self: &Self, worker_id: &str, concurrency: i32) -> impl Later<bool>;
 

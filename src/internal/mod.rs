@@ -85,6 +85,7 @@ pub use crate::process::signals::of_program::{
     Deferral, die_of, with_terminal_signals_blocked, without_losing,
 };
 pub use crate::process::stretch::stretched;
+pub use crate::report::phrases::outcome_of as ending_in_words;
 pub use crate::report::text::wrapped;
 pub use crate::report::work::{joint_advice, mark_of, outdated_check};
 pub use crate::store::meter::{Meter, Reading, Stage};
@@ -93,7 +94,7 @@ pub use crate::worktree::code::Unrecorded;
 pub use crate::worktree::trial::{IsolatedTrial, SandboxStart, isolation_problem};
 pub use crate::worktree::{
     CASE_MARK, Caveat, DiffFile, DiffRange, Fault, Git, INSTALLED, PUBLISHED, PatchOptions,
-    Proposal, REBASED, USERS_REFERENCES, WorktreeError, caveats, clash_by_case, displaced_branch,
+    Proposal, USERS_REFERENCES, WorktreeError, caveats, clash_by_case, displaced_branch,
     included_files, is_disposable, lacks_packages, mirror, preview,
 };
 

@@ -4,13 +4,12 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::{Report, ReportedTask};
-use crate::domain::describe::quoted;
 use crate::domain::merge::{Checked, ResultState, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::words::short_id;
 use crate::domain::work::advice::{Destination, Hindrance, step_for_merged};
 use crate::domain::work::state::WorkState;
-use crate::worktree::{BranchSummary, Misfit};
+use crate::worktree::BranchSummary;
 
 /// A merged branch with work that its base branch lacks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
@@ -38,13 +37,10 @@ pub struct MergedBranch {
     pub earlier_versions: Vec<String>,
     /// Everything that it holds and the base branch lacks, oldest first.
     pub results: Vec<HeldResult>,
-    /// Whether `git merge` can take it now: it fits its base, and holds no work that you have discarded.
+    /// Whether `git merge` can take it now: it has passed with the newest commit of its base, and holds no work that you have discarded.
     pub can_be_taken: bool,
     #[serde(skip)]
     pub(crate) hindrance: Option<Hindrance>,
-    /// The task whose merge would rebuild it.
-    #[serde(skip)]
-    rebuilder: String,
     #[serde(skip)]
     destination: Destination,
 }
@@ -72,7 +68,7 @@ impl HeldResult {
     }
 }
 
-/// A merged branch that no longer fitted its base, and has started afresh.
+/// A merged branch that has had to leave out one of your own commits, which no longer fitted its base.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[non_exhaustive]
 pub struct SetAsideBranch {
@@ -80,42 +76,28 @@ pub struct SetAsideBranch {
     pub repository: String,
     /// Its name.
     pub branch: String,
-    /// The git reference that keeps its old commits for 30 days.
+    /// The id of that commit, which git keeps for 30 days.
     pub reference: String,
 }
 
 impl MergedBranch {
-    /// `unwanted` are the results whose discard has not taken effect. `first_stacked` names its oldest stacked result.
-    /// The caller adds its results.
+    /// `unwanted` are the results whose discard has not taken effect. The caller adds its results.
     pub(crate) fn new(
         repository: &str,
         base_branch: &str,
         destination: Destination,
         summary: &BranchSummary,
         unwanted: &[Hindrance],
-        first_stacked: Option<&str>,
     ) -> MergedBranch {
-        let check = summary.checked.as_ref().map_or_else(
-            || {
-                format!(
-                    "{}: it was changed by hand, or its reflog has expired",
-                    Checked::Nothing.text()
-                )
-            },
-            Checked::text,
-        );
+        let check = summary.checked.as_ref().unwrap_or(&Checked::Nothing).text();
         let hindrance = hindrance_of(summary, unwanted);
         let unwanted = unwanted.iter().filter_map(|hindrance| match hindrance {
-            Hindrance::Misfit => None,
+            Hindrance::CheckDue => None,
             Hindrance::Reverting(name) | Hindrance::RevertFailed(name) => {
                 Some(format!("it still has {name}, which you asked to discard"))
             }
         });
-        // Later stacked results would wait for that one.
-        let rebuilder =
-            first_stacked.or(summary.last_whole.as_deref()).map_or("TASK".into(), quoted);
-        let misfit = misfit_in_words(summary, base_branch, &rebuilder, first_stacked.is_some());
-        let warnings = misfit.into_iter().chain(unwanted);
+        let warnings = due_in_words(summary, base_branch).into_iter().chain(unwanted);
         MergedBranch {
             repository: repository.into(),
             branch: merged_branch(base_branch),
@@ -130,17 +112,16 @@ impl MergedBranch {
             results: Vec::new(),
             can_be_taken: hindrance.is_none() && !summary.is_base_gone,
             hindrance,
-            rebuilder,
             destination,
         }
     }
 
-    /// The command that takes it. If it [cannot be taken](Self::can_be_taken), the command leads there instead: it rebuilds the
+    /// The command that takes it. If it [cannot be taken](Self::can_be_taken), the command leads there instead: it checks the
     /// branch, waits for a discard, or merges the results for another base.
     pub fn command(&self) -> String {
         if !self.destination.is_substitute {
             let step = step_for_merged(&self.destination, &self.branch, self.hindrance.as_ref());
-            return step.command(&self.rebuilder);
+            return step.command("");
         }
         let ids = Vec::from_iter(self.task_ids.iter().map(|id| short_id(id)));
         self.destination.merge(&ids.join(" "))
@@ -172,40 +153,22 @@ impl MergedBranch {
 
 /// Why a merged branch must not be taken. A discard that is under way comes first, since it may end a conflict.
 pub(crate) fn hindrance_of(summary: &BranchSummary, unwanted: &[Hindrance]) -> Option<Hindrance> {
-    let needs_rebuild = !summary.is_base_gone && summary.misfit.is_some_and(Misfit::needs_rebuild);
     let is_reverting = |it: &&Hindrance| matches!(it, Hindrance::Reverting(_));
-    let misfit = needs_rebuild.then_some(&Hindrance::Misfit);
-    unwanted.iter().find(is_reverting).or(misfit).or(unwanted.first()).cloned()
+    let due = (summary.is_due && !summary.is_base_gone).then_some(&Hindrance::CheckDue);
+    unwanted.iter().find(is_reverting).or(due).or(unwanted.first()).cloned()
 }
 
-fn misfit_in_words(
-    summary: &BranchSummary,
-    base: &str,
-    rebuilder: &str,
-    is_stacked: bool,
-) -> Option<String> {
-    if summary.is_base_gone {
-        return Some(format!("its base {base} is gone, so its results must be merged again"));
-    }
-    let rebuild = if is_stacked {
-        format!(
-            "a worker soon rebuilds it without an agent; if none does, run `leasehold merge {rebuilder}`"
-        )
+fn due_in_words(summary: &BranchSummary, base: &str) -> Option<String> {
+    Some(if summary.is_base_gone {
+        format!("its base {base} is gone, so its results must be merged again")
+    } else if !summary.is_due {
+        return None;
+    } else if summary.has_base_moved {
+        format!("it has yet to pass with the new commits of {base}")
+    } else if summary.checked.is_none() {
+        "it has changed since its last check".into()
     } else {
-        format!("rebuild it first with `leasehold merge {rebuilder}`")
-    };
-    Some(match summary.misfit? {
-        Misfit::Outdated => format!("{base} was rewritten or has a part of it, so {rebuild}"),
-        Misfit::LegacyRepair => {
-            format!("a rebase would drop a repair of an earlier release, so {rebuild}")
-        }
-        Misfit::Conflicts if is_stacked => {
-            format!("it conflicts with new commits of {base}, so {rebuild}")
-        }
-        Misfit::Conflicts => format!(
-            "it conflicts with new commits of {base}; discard what you have taken, and {rebuild}"
-        ),
-        Misfit::LacksNewCommits => format!("it lacks new commits of {base}"),
+        "the results that were left out are yet to be tried again".into()
     })
 }
 

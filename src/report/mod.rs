@@ -79,7 +79,7 @@ pub struct Report {
     pub still_open: Vec<ReportedTask>,
     /// The merged branches that the user has not taken.
     pub merged_branches: Vec<MergedBranch>,
-    /// The merged branches that have started afresh in the period.
+    /// The merged branches that have left out a commit of yours in the period.
     pub set_aside_branches: Vec<SetAsideBranch>,
     /// Tasks that somebody cancelled. Oldest first.
     pub cancelled: Vec<ReportedTask>,

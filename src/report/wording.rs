@@ -197,7 +197,7 @@ impl Report {
     pub fn footnotes(&self) -> Vec<String> {
         let set_aside = self.set_aside_branches.iter().map(|old| {
             let SetAsideBranch { repository, branch, reference } = old;
-            format!("{branch} in {repository} no longer fitted its base, and has started afresh. The old one is {reference}.")
+            format!("{branch} in {repository} has left out your commit {reference:.10}, which no longer fitted its base. `git cherry-pick {reference:.10}` brings it back.")
         });
         set_aside.collect()
     }

@@ -150,7 +150,8 @@ pub(crate) struct Details<'a> {
     pub conflict: Option<&'a str>,
     /// The files in which partly taken work differs.
     pub rest: Option<&'a BTreeSet<String>>,
-    pub old_merged_branch: Option<&'a str>,
+    /// Why a check has failed with work that was set aside.
+    pub failure: Option<&'a str>,
     pub host: &'a str,
     pub git_error: Option<&'a str>,
     pub evidence: Option<&'a TestEvidence>,
@@ -167,7 +168,7 @@ impl<'a> Details<'a> {
             destination: "",
             conflict: None,
             rest: None,
-            old_merged_branch: None,
+            failure: None,
             host: "",
             git_error: None,
             evidence: None,
@@ -288,11 +289,16 @@ impl<'a> Details<'a> {
             (WorkReason::Reverted, _) => {
                 format!("{base} had it, and has it no longer; discard it, or merge it again")
             }
-            (WorkReason::SetAside, _) => format!(
-                "not merged: it {}, so it stayed behind in {}; if you have taken it, discard it",
-                self.conflict.map_or_else(|| format!("no longer passed on {base}"), Into::into),
-                self.old_merged_branch.unwrap_or_default()
-            ),
+            (WorkReason::SetAside, _) => match (self.conflict, self.failure) {
+                (Some(conflict), _) => {
+                    format!("left out of {}: it {conflict}", merged_branch(base))
+                }
+                (_, why) => format!(
+                    "left out of {}: with the newest {base}, {}",
+                    merged_branch(base),
+                    why.unwrap_or("it no longer fits")
+                ),
+            },
             (WorkReason::ChangedSinceMerge, _) => format!(
                 "it was merged, but its work has changed or is no longer in {}",
                 merged_branch(base)

@@ -26,6 +26,13 @@ pub(super) struct Failure {
     pub fingerprint: Option<Fingerprint>,
 }
 
+impl Failure {
+    /// Whether a repeat is worth its time. After a timeout it would take as long again.
+    pub fn may_be_flaky(&self) -> bool {
+        !self.is_of_setup && self.end != CommandEnd::TimedOut
+    }
+}
+
 impl Runner {
     /// Returns why the check has failed.
     pub(super) fn run_check(
@@ -120,11 +127,10 @@ impl Runner {
         tree: &mut Tree,
         check: &ScriptCheck,
     ) -> Result<Option<Unmet>, Unready> {
-        let mut inspection = tree.inspect()?;
-        inspection.watch(self.project.as_ref(), false)?;
+        let watch = tree.watch_fresh(self.project.as_ref())?;
         let unmet = self.run_check(check, Some(tree)).map_err(Unready::Stopped)?;
         let doubts =
-            tree.after_check(inspection, self.project.as_ref(), &line_of(&check.command), false)?;
+            tree.doubts_of_fresh(watch, self.project.as_ref(), &line_of(&check.command))?;
         doubts.iter().for_each(|doubt| say(doubt));
         Ok(unmet)
     }

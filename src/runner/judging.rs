@@ -32,8 +32,10 @@ impl Runner {
         if line.is_none() && !wanted.is_editing || !tree.is_ready() {
             return self.check(outcome, Some(tree));
         }
+        let manifests = tree.record.manifests.clone();
         let setup_failure =
             line.as_ref().map(|_| self.repeat_setup(tree, wanted, until)).transpose()?.flatten();
+        let has_new_manifests = tree.record.manifests != manifests;
         if line.is_some() {
             let base = tree.base_of_work();
             self.base =
@@ -60,6 +62,7 @@ impl Runner {
         self.script.check = without_ci.or(self.script.check.take());
         let unmet = self.unmet(outcome, Some(tree));
         let files = inspection.as_ref().ok().map(|inspection| inspection.files().to_owned());
+        let is_pristine = inspection.as_ref().is_ok_and(Inspection::is_pristine);
         let is_cut_short = unmet.as_ref().map_or(true, |unmet| {
             let end = unmet.as_ref().and_then(Unmet::check_end);
             end.is_some_and(|end| end.is_interrupted() || *end == CommandEnd::TimedOut)
@@ -81,6 +84,15 @@ impl Runner {
             }
         }
         let mut unmet = unmet?;
+        // Otherwise it may have passed only thanks to what a fresh worktree would lack.
+        if let (None, None, Some(check), Some(files)) =
+            (&unmet, &setup_failure, &self.script.check, &files)
+            && is_pristine
+            && tree.record.warnings.is_empty()
+            && !has_new_manifests
+        {
+            self.note_pass(tree, check, files);
+        }
         match (setup_failure, &unmet, &files) {
             (Some(why), Some(_), _) => say(&format!("before the check, {why}")),
             (Some(_), None, Some(files)) => self.try_fresh_setup(tree, wanted, files)?,

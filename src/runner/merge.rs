@@ -1,6 +1,6 @@
 //! Runs the checks of a merge, and moves the merged branch if they pass.
 
-mod afresh;
+mod leaving_out;
 
 use super::checks::Failure;
 use super::diagnosis::Experiment;
@@ -9,17 +9,18 @@ use super::worktree::Unready;
 use super::{FAILED, Runner, STOPPED, say};
 use crate::domain::diagnosis::Diagnosis;
 use crate::domain::merge::{Candidate, Checked, Verdict};
-use crate::domain::words::listed;
 use crate::domain::work::phase::Phase;
 use crate::launch::merge_check::MergeCheck;
 use crate::process::End;
-use crate::worktree::{Tree, WorktreeError};
+use crate::worktree::Tree;
 
 struct Merge<'a> {
     runner: &'a mut Runner,
     tree: &'a mut Tree,
     wanted: &'a ScriptTree,
 }
+
+type Run<'a> = dyn FnMut(&mut Runner) -> Result<Option<Failure>, Unready> + 'a;
 
 impl Runner {
     /// Ends with 0 only if the merged branch is as requested.
@@ -32,8 +33,7 @@ impl Runner {
         say(&candidate.request.in_words());
         self.base = Some(candidate.start.clone());
         let mut merge = Merge { runner: self, tree, wanted };
-        let verdict =
-            candidate.verdict.clone().map_or_else(|| merge.alone_or_together(candidate), Ok);
+        let verdict = candidate.verdict.clone().map_or_else(|| merge.decide(candidate), Ok);
         let verdict = verdict.map_err(|unready| unready.end(tree))?;
         say(verdict.words());
         let is_done = matches!(verdict, Verdict::Done(_));
@@ -43,32 +43,12 @@ impl Runner {
 }
 
 impl Merge<'_> {
-    /// Runs the checks. If a revert is refused, tries again with its companions removed too.
-    fn alone_or_together(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
-        let alone = self.decide(candidate)?;
-        let (Verdict::Refused(_), Some(joint)) = (&alone, candidate.widened()) else {
-            return Ok(alone);
-        };
-        let names = listed(joint.companions.iter().map(|it| &it.name)).unwrap_or_default();
-        say(&format!("trying it together with the discard of {names}"));
-        match self.decide(&joint)? {
-            Verdict::Refused(_) => Ok(alone),
-            together => {
-                self.tree.record.candidate = Some(joint);
-                Ok(together)
-            }
-        }
-    }
-
     fn decide(&mut self, candidate: &Candidate) -> Result<Verdict, Unready> {
-        if candidate.is_stale {
-            return self.start_afresh(candidate);
+        // Only the record changes.
+        if let Some(checked) = &candidate.series.checked {
+            return Ok(self.tree.advance(candidate, Some(checked.clone()))?);
         }
-        let mut checks = Vec::from_iter(&self.wanted.checks);
-        if !candidate.companions.is_empty() {
-            // Skip the checks that belong only to the results being removed.
-            checks.retain(|check| check.of.task_ids.iter().any(|id| candidate.held.contains(id)));
-        }
+        let checks = &self.wanted.checks;
         for check in checks.iter().filter(|it| it.of.has_passed && candidate.is_unreviewed) {
             let (line, MergeCheck { place, owner, .. }) = (line_of(&check.command), &check.of);
             if let Some(names) = self.tree.edited_scripts(
@@ -82,7 +62,11 @@ impl Merge<'_> {
                 return Ok(Verdict::Refused(why));
             }
         }
-        for &check in &checks {
+        for check in checks {
+            // A failure may have been a flake.
+            if candidate.request.accepted.is_some() || candidate.request.is_rebuild {
+                self.runner.forget_red_bases(self.tree, check);
+            }
             say(&format!("running the check {} of {}", check.of.check.name(), check.of.owner));
             self.runner.set_phase(Some(Phase::Checking(check.of.check.name())));
             let without_ci = self.runner.known_without_ci(self.tree, check, &candidate.base);
@@ -114,16 +98,11 @@ impl Merge<'_> {
                 }
             }
         }
-        self.accept(candidate, !checks.is_empty(), |tree, checked| tree.advance(candidate, checked))
+        self.accept(candidate, !checks.is_empty())
     }
 
-    /// Moves the branch with `finish` after its checks have passed, unless there are doubts about them.
-    fn accept(
-        &mut self,
-        candidate: &Candidate,
-        has_checks: bool,
-        finish: impl FnOnce(&Tree, &Checked) -> Result<Verdict, WorktreeError>,
-    ) -> Result<Verdict, Unready> {
+    /// Moves the branch after its checks have passed, unless there are doubts about them.
+    fn accept(&mut self, candidate: &Candidate, has_checks: bool) -> Result<Verdict, Unready> {
         let doubts = &mut self.tree.record.warnings;
         doubts.extend_from_slice(&candidate.doubts);
         doubts.sort();
@@ -140,7 +119,7 @@ impl Merge<'_> {
         if self.runner.process.is_stopped() {
             return Err(Unready::Stopped(STOPPED));
         }
-        Ok(finish(self.tree, &checked)?)
+        Ok(self.tree.advance(candidate, Some(checked))?)
     }
 
     /// Looks for a cause that no repair can mend, if the work or the check is an agent's.
@@ -151,7 +130,9 @@ impl Merge<'_> {
         failure: &Failure,
     ) -> Result<Option<Diagnosis>, Unready> {
         if !candidate.is_of_agent && !check.of.place.rules.sets_ci {
-            return Ok(None);
+            let passes =
+                failure.may_be_flaky() && self.run_silently(check, &candidate.commit)?.is_none();
+            return Ok(passes.then_some(Diagnosis::Flaky));
         }
         let (bases, doubts) =
             (std::slice::from_ref(&candidate.base), self.tree.record.warnings.clone());
@@ -198,7 +179,14 @@ impl Merge<'_> {
         let Candidate { request, commit, start, base, work, old, .. } = candidate;
         let name = request.merged_branch();
         if request.is_revert {
+            // A red base must not keep unwanted work in the branch. The next rebuild checks the rest.
+            if old.as_ref() != Some(start) && self.run_silently(check, start)?.is_some() {
+                return Ok(self.tree.advance(candidate, None)?);
+            }
             return Ok(Verdict::Refused(format!("without it, {why}; {}", candidate.advice)));
+        }
+        if request.is_rebuild && old.as_ref() != Some(commit) {
+            return self.leave_out(candidate);
         }
         let mut fails = |commit: &str| {
             say(&format!("repeating the check without {}, at {commit:.10}", work.name));
@@ -242,13 +230,13 @@ impl Merge<'_> {
         } else if old.as_ref() == Some(start) && (is_own || !candidate.doubts.is_empty()) {
             refusal(candidate, &format!("{name} now fails by itself: {why}"))
         } else {
-            self.start_afresh(candidate)?
+            self.leave_out(candidate)?
         })
     }
 
-    /// Runs a check in a fresh tree of `commit`.
+    /// Runs a check in a fresh tree of `commit`, unless it has passed on the same files.
     fn run(&mut self, check: &ScriptCheck, commit: &str) -> Result<Option<Failure>, Unready> {
-        unless_interrupted(self.runner.run_fresh(self.tree, &self.wanted.needs, check, commit)?)
+        self.run_with(check, commit, |run, runner| run(runner))
     }
 
     /// The same without its output.
@@ -257,9 +245,27 @@ impl Merge<'_> {
         check: &ScriptCheck,
         commit: &str,
     ) -> Result<Option<Failure>, Unready> {
+        self.run_with(check, commit, |run, runner| runner.silently(run))
+    }
+
+    fn run_with(
+        &mut self,
+        check: &ScriptCheck,
+        commit: &str,
+        how: impl FnOnce(&mut Run<'_>, &mut Runner) -> Result<Option<Failure>, Unready>,
+    ) -> Result<Option<Failure>, Unready> {
         let Merge { runner, tree, wanted } = self;
+        let files = tree.files_of(commit)?;
+        if runner.has_passed(tree, check, &files) {
+            say("it has passed on the same files before");
+            return Ok(None);
+        }
+        let doubts = tree.record.warnings.len();
         let failure =
-            runner.silently(|runner| runner.run_fresh(tree, &wanted.needs, check, commit))?;
+            how(&mut |runner| runner.run_fresh(tree, &wanted.needs, check, commit), runner)?;
+        if failure.is_none() && tree.record.warnings.len() == doubts {
+            runner.note_pass(tree, check, &files);
+        }
         unless_interrupted(failure)
     }
 }

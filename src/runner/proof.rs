@@ -133,13 +133,14 @@ impl Laboratory<'_> {
             trials.new_tests = Some(self.trial(Phase::NewTests, &experiments.new_tests()?)?);
         }
         if let Some([work, base]) = experiments.planted(&line_of(&self.check.command))? {
-            trials.planted = Some(self.trial(Phase::PlantedTest, &work)?);
+            trials.planted = Some(self.trial(Phase::PlantedTest, &experiments.write(&work)?)?);
             if trials.planted == Some(Trial::Passed) {
-                trials.planted_on_base = Some(self.trial(Phase::PlantedTest, &base)?);
+                trials.planted_on_base =
+                    Some(self.trial(Phase::PlantedTest, &experiments.write(&base)?)?);
             }
         }
         if trials.need_base() {
-            trials.base = Some(self.trial(Phase::BaseTests, &experiments.base()?)?);
+            trials.base = Some(self.trial(Phase::BaseTests, experiments.base())?);
         }
         Ok(trials)
     }
@@ -147,6 +148,9 @@ impl Laboratory<'_> {
     /// Runs the check on a tree object, unless the result is cached. Other tasks and later attempts share the cache.
     fn trial(&mut self, phase: Phase, files: &str) -> Result<Trial, Unready> {
         self.runner.set_phase(Some(phase));
+        if self.runner.has_passed(self.twin, self.check, files) {
+            return Ok(Trial::Passed);
+        }
         let key = format!("files {files} {}", self.check.of.place.rules.sets_ci);
         let Some(path) = self.runner.base_file(self.twin, self.check, &key) else {
             return self.run(files);

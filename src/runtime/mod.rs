@@ -99,6 +99,13 @@ pub struct RuntimeOptions {
     pub cpus: Option<u32>,
     /// How much memory they may reserve, in bytes. The default is that of the machine, or the limit of this process's cgroup.
     pub mem: Option<u64>,
+    /// Whether it claims nothing but merges, which run no agent.
+    pub(crate) only_merges: bool,
+}
+
+/// The options of a worker that claims nothing but merges.
+pub fn only_merges() -> RuntimeOptions {
+    RuntimeOptions { only_merges: true, ..RuntimeOptions::default() }
 }
 
 /// How long a drop of [`Runtime`] waits. The actors give up earlier, unless they hang.
@@ -215,6 +222,7 @@ impl Runtime {
             keep_awake,
             cpus,
             mem,
+            only_merges,
         }: RuntimeOptions,
     ) -> Result<(Arc<Services>, Store), Error> {
         config.check()?;
@@ -291,6 +299,9 @@ impl Runtime {
         let on_store =
             presence.store.as_ref().and_then(|store| store.hold(&supervised.worker_id).ok());
         offer.kinds = Kinds::of(supervised.kinds.into_iter().chain(adapters.kinds()));
+        if only_merges {
+            offer.kinds = Kinds::Only(Default::default());
+        }
         offer.full_limits = Some(HashSet::new());
         // A host's own launcher asks neither for `li` nor for the list of commands.
         let is_ours = outside.launcher.is_none();

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use super::Result;
 use super::git::Git;
+use super::merge::rebased_branches;
 use super::tree::Tree;
 use crate::domain::worktree::{BranchPlace, Worktree, branch_stem};
 
@@ -116,6 +117,8 @@ impl Tree {
         else {
             return Ok(None);
         };
+        let is_checked_out =
+            is_checked_out || rebased_branches(&self.record.common_dir).contains_key(&name);
         Ok(self.owns(&name)?.then_some(Own { name, tip, is_checked_out }))
     }
 

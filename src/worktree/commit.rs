@@ -3,7 +3,7 @@
 use std::fs;
 
 use super::Result;
-use super::diff::{MAX_READ_BYTES, Purpose, since};
+use super::diff::{MAX_READ_BYTES, compare, since};
 use super::git::Git;
 use super::links::make_relative;
 use super::shared::remove_lock_in;
@@ -44,13 +44,16 @@ impl Tree {
             }
         };
         // Publishing it again would bring back a branch that the user has deleted.
+        let mut range = None;
         if committed.as_ref() != Some(&commit) {
             let before = self.record.head.clone();
             let _repository = self.lock_repository();
             self.publish(&commit)?;
             // The work is on its branch by now, so an error must not fail the task. The diff then starts at the work's
             // base, so it may show code of others, or lack earlier turns.
-            self.record.diff_base = self.diff_base_since(&before).unwrap_or_default();
+            range = self.range_since(&before).unwrap_or_default();
+            let ends_at_head = |[_, to]: &[String; 2]| *to == self.record.head;
+            self.record.diff_base = range.clone().filter(ends_at_head).map(|[from, _]| from);
         }
         if let Some(stash) = self.record.stash.take() {
             let warnings = self
@@ -60,12 +63,14 @@ impl Tree {
         }
         let (git, record) = (self.repository_git(), &mut self.record);
         // The work is safe, also if its diff cannot be shown.
-        let diff =
-            since(&git, &record.base, record.diff_base.as_ref(), &record.head, MAX_READ_BYTES)
-                .map_or_else(
-                    |_| Diff { is_truncated: true, ..Diff::default() },
-                    |diff| diff.stored(),
-                );
+        let diff = match &range {
+            Some([from, to]) => compare(&git, from, to, MAX_READ_BYTES),
+            None => {
+                since(&git, &record.base, record.diff_base.as_ref(), &record.head, MAX_READ_BYTES)
+            }
+        };
+        let diff = diff
+            .map_or_else(|_| Diff { is_truncated: true, ..Diff::default() }, |diff| diff.stored());
         (record.committed, record.stat) = (Some(commit), diff.stat);
         self.record.warnings.extend(self.overwritten());
         self.record.warnings.dedup();
@@ -73,17 +78,17 @@ impl Tree {
         Ok(diff)
     }
 
-    /// The commit at which the stored diff starts, after an attempt that began at `before`. `None` means the base of the work.
-    fn diff_base_since(&self, before: &str) -> Result<Option<String>> {
+    /// The ends of the stored diff, after an attempt that began at `before`. `None` means from the base of the work to its head.
+    fn range_since(&self, before: &str) -> Result<Option<[String; 2]>> {
         let record = &self.record;
         let repository = self.repository_git();
         if record.sent_from.is_none() {
-            return record.find_diff_base(&repository, before, &record.head, Purpose::Reading);
+            return self.whole_change(&repository, before);
         }
         // Only the tree sees its base branch, and the submitter gets no commit outside the history of the work.
         let git = self.git().unwrap_or(repository.clone());
-        match record.find_diff_base(&git, before, &record.head, Purpose::Reading)? {
-            Some(start) if repository.is_ancestor(&start, &record.head)? => Ok(Some(start)),
+        match self.whole_change(&git, before)? {
+            Some(range) if repository.is_ancestor(&range[0], &record.head)? => Ok(Some(range)),
             _ => Ok(None),
         }
     }
@@ -110,10 +115,15 @@ impl Tree {
         make_relative(&git, &self.path, &self.record)?;
         let files = git.text(["write-tree"])?;
         let parent = git.resolve("HEAD^{commit}")?.unwrap_or_else(|| self.record.head.clone());
-        let undone = self.uncommit_links(&git, &parent)?;
-        let parent = if undone.is_some() { self.record.head.clone() } else { parent };
+        let mut undone = self.uncommit_links(&git, &parent)?;
+        let mut parent = if undone.is_some() { self.record.head.clone() } else { parent };
         let git_dir = self.record.git_dir(&self.path);
-        let merged = found(fs::read_to_string(git_dir.join("MERGE_HEAD")))?.unwrap_or_default();
+        let mut merged = found(fs::read_to_string(git_dir.join("MERGE_HEAD")))?.unwrap_or_default();
+        if let Some(parents) = self.true_parents(&parent, &files)?.filter(|_| merged.is_empty()) {
+            undone = Some(self.uncommit(&git, &parent)?);
+            parent.clone_from(&parents[0]);
+            merged = parents[1..].join("\n");
+        }
         let is_new = |id: &&str| git.is_ancestor(id, &parent).is_ok_and(|is_merged| !is_merged);
         let others: Vec<&str> = merged.lines().filter(is_new).flat_map(|id| ["-p", id]).collect();
         let is_unchanged = git.resolve(&format!("{parent}^{{tree}}"))?.as_ref() == Some(&files);
@@ -123,13 +133,22 @@ impl Tree {
             let message = self.record.message(&undone.unwrap_or_default());
             // Nobody is there to unlock a signing key.
             let commit = ["commit-tree", "--no-gpg-sign", "-p", &parent, "-m", &message, &files];
-            with_identity(git.clone()).text(commit.into_iter().chain(others))?
+            with_identity(git.clone())?.text(commit.into_iter().chain(others))?
         };
         git.run(["update-ref", "--no-deref", "HEAD", &commit])?;
         for name in ["MERGE_HEAD", "MERGE_MSG", "MERGE_MODE"] {
             found(fs::remove_file(git_dir.join(name)))?;
         }
         Ok(commit)
+    }
+
+    /// Moves the task's branch back from its own commit `head`. Returns that commit's message.
+    fn uncommit(&self, git: &Git, head: &str) -> Result<String> {
+        let branch = format!("refs/heads/{}", self.record.branch.as_deref().unwrap_or_default());
+        if git.resolve(&branch)?.as_deref() == Some(head) {
+            git.run(["update-ref", &branch, &self.record.head, head])?;
+        }
+        git.text(["log", "--no-show-signature", "-1", "--format=%B", head, "--"])
     }
 
     /// A git that was killed leaves these files. Every git of this tree has ended, since its lock is held.
@@ -149,13 +168,22 @@ impl Record {
     }
 }
 
-pub(super) fn with_identity(git: Git) -> Git {
-    let strict = git.clone().setting("user.useConfigOnly", "true");
-    let (name, email) = FALLBACK_IDENTITY;
-    let unknown = ["GIT_AUTHOR", "GIT_COMMITTER"]
-        .into_iter()
-        .filter(|role| strict.run(["var", &format!("{role}_IDENT")]).is_err());
-    unknown.fold(git, |git, role| {
-        git.variable(format!("{role}_NAME"), name).variable(format!("{role}_EMAIL"), email)
-    })
+/// Gives git a name and an address where the user has configured none. git would make one up from the host's name.
+pub(super) fn with_identity(mut git: Git) -> Result<Git> {
+    let settings = git.settings()?;
+    for role in ["author", "committer"] {
+        let variable = |part: &str| format!("GIT_{role}_{part}").to_uppercase();
+        let is_known = |part: &str| {
+            let keys = [format!("user.{part}"), format!("{role}.{part}")];
+            git.value_of(&variable(part)).is_some_and(|value| !value.is_empty())
+                || settings
+                    .iter()
+                    .any(|(key, value)| keys.iter().any(|it| key == &**it) && !value.is_empty())
+        };
+        if !is_known("name") || !is_known("email") {
+            let (name, email) = FALLBACK_IDENTITY;
+            git = git.variable(variable("name"), name).variable(variable("email"), email);
+        }
+    }
+    Ok(git)
 }

@@ -38,15 +38,6 @@ impl DiffRange {
     }
 }
 
-/// Why a diff is needed. This matters only if later work has rewritten lines that an earlier turn wrote.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Purpose {
-    /// A person reads it, so it shows those lines of the earlier turns that are still there.
-    Reading,
-    /// Tests run on the commit that it starts from, so that commit must be working code. The diff then omits the earlier turns.
-    Judging,
-}
-
 /// A diff whose patch has git's exact bytes.
 #[derive(Debug)]
 pub(crate) struct RawDiff {
@@ -110,14 +101,6 @@ fn whole_lines(text: &[u8], limit: usize) -> &[u8] {
 pub(crate) fn committed_diff(worktree: &Worktree, limit: usize) -> Result<RawDiff> {
     let Worktree { repository, base, diff_base, head, .. } = worktree;
     since(&Git::at(repository), base, diff_base.as_ref(), head, limit)
-}
-
-/// The commit at which [`committed_diff`] starts.
-pub(super) fn recorded_start(git: &Git, worktree: &Worktree) -> Result<String> {
-    match &worktree.diff_base {
-        Some(start) => Ok(start.clone()),
-        None => fork_point(git, &worktree.base, &worktree.head),
-    }
 }
 
 /// As [`between`], from `diff_base` if there is one.

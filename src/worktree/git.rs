@@ -3,6 +3,7 @@
 //! A task can write to its tree, and often to the repository's hooks and configuration. These calls run outside its sandbox, so
 //! they execute no program that it may have put there.
 
+use std::collections::{BTreeSet, HashMap};
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read, Write};
@@ -20,6 +21,7 @@ use rustix::process::{Pid, Signal};
 use rustix::time::Timespec;
 use tempfile::TempDir;
 
+use super::settings::{self, Settings};
 use super::{Result, WorktreeError};
 use crate::process::children::signal_group;
 use crate::process::program;
@@ -111,9 +113,24 @@ impl Git {
         self
     }
 
-    pub(super) fn setting(mut self, key: &str, value: &str) -> Git {
-        self.config.push((key.into(), value.into()));
+    pub(super) fn setting(mut self, key: impl AsRef<OsStr>, value: &str) -> Git {
+        self.config.push((key.as_ref().into(), value.into()));
         self
+    }
+
+    /// The value that each call gets for a variable.
+    pub(super) fn value_of(&self, name: &str) -> Option<OsString> {
+        self.own_value(name).or_else(|| std::env::var_os(name))
+    }
+
+    /// The same, without the environment of this process.
+    pub(super) fn own_value(&self, name: &str) -> Option<OsString> {
+        self.variables.iter().rfind(|(known, _)| known == name).map(|(_, value)| value.clone())
+    }
+
+    /// Runs in this directory, with that as its working tree.
+    pub(super) fn with_files_in(self, directory: &Path) -> Git {
+        Git { directory: directory.into(), ..self }.variable("GIT_WORK_TREE", directory)
     }
 
     pub(super) fn timeout(self, timeout: Duration) -> Git {
@@ -156,16 +173,16 @@ impl Git {
 
     /// Reads the settings that name filter programs or hooks.
     pub(super) fn programs(&self) -> Result<Vec<(OsString, OsString)>> {
-        let listed = self.optional(["config", "-z", "--get-regexp", r"^(filter|hook)\."])?;
-        let setting = |entry: &OsStr| {
-            let mut parts =
-                entry.as_bytes().splitn(2, |byte| *byte == b'\n').map(OsStr::from_bytes);
-            (
-                parts.next().unwrap_or_default().into(),
-                parts.next().unwrap_or("true".as_ref()).into(),
-            )
+        let is_program = |key: &OsStr| {
+            [&b"filter."[..], b"hook."].iter().any(|it| key.as_bytes().starts_with(it))
         };
-        Ok(fields(&listed.unwrap_or_default()).map(setting).collect())
+        Ok(self.settings()?.iter().filter(|(key, _)| is_program(key)).cloned().collect())
+    }
+
+    /// Reads the repository's configuration, without the [settings](Git::setting) of this value.
+    pub(super) fn settings(&self) -> Result<Arc<Settings>> {
+        let git = Git { config: Vec::new(), output: None, ..self.clone() };
+        settings::read(self, || git.run(["config", "-z", "--list"]))
     }
 
     /// Turns off configured hooks, and all filters but the `trusted` ones. Those of git-lfs must run.
@@ -234,9 +251,50 @@ impl Git {
 
     /// Writes a blob with exactly these bytes, and returns its id.
     pub(super) fn store(&self, content: &[u8]) -> Result<String> {
-        let file = OwnedFile::create(content)?;
+        Ok(self.store_all(&[content])?.concat())
+    }
+
+    /// As [`Git::store`], for several blobs in one call.
+    pub(super) fn store_all(&self, contents: &[impl AsRef<[u8]>]) -> Result<Vec<String>> {
+        if contents.is_empty() {
+            return Ok(Vec::new());
+        }
+        let files = contents.iter().map(|content| OwnedFile::create(content.as_ref()));
+        let files = files.collect::<io::Result<Vec<_>>>()?;
         let hash = ["hash-object", "-w", "--no-filters", "--"].map(OsStr::new);
-        self.text(hash.into_iter().chain([file.path().as_os_str()]))
+        let ids =
+            self.text(hash.into_iter().chain(files.iter().map(|it| it.path().as_os_str())))?;
+        Ok(ids.lines().map(Into::into).collect())
+    }
+
+    /// Reads these blobs in one call, by their ids.
+    pub(super) fn blobs<'a>(
+        &self,
+        ids: impl Iterator<Item = &'a str>,
+    ) -> Result<HashMap<String, Vec<u8>>> {
+        let ids = String::from_iter(BTreeSet::from_iter(ids).iter().map(|id| format!("{id}\n")));
+        let mut blobs = HashMap::new();
+        if ids.is_empty() {
+            return Ok(blobs);
+        }
+        let input = OwnedFile::create(ids.as_bytes())?;
+        let output =
+            self.clone().reading(File::open(input.path())?).run(["cat-file", "--batch"])?;
+        let mut rest = &output[..];
+        // Each has a line like `ID blob SIZE`, its content, and a line break.
+        while let Some(end) = rest.iter().position(|byte| *byte == b'\n') {
+            let header = String::from_utf8_lossy(&rest[..end]).into_owned();
+            let size = header.rsplit(' ').next().and_then(|size| size.parse::<usize>().ok());
+            let Some((content, tail)) =
+                size.and_then(|size| rest[end + 1..].split_at_checked(size + 1))
+            else {
+                return Err(WorktreeError::Failed(format!("git cannot read a file: {header}")));
+            };
+            let id = header.split(' ').next().unwrap_or_default();
+            blobs.insert(id.into(), content[..content.len() - 1].to_vec());
+            rest = tail;
+        }
+        Ok(blobs)
     }
 
     /// Whether `commit` is `descendant` or part of its history.
@@ -282,8 +340,7 @@ impl Git {
     }
 
     fn spawn(&self, args: &[OsString]) -> io::Result<Child> {
-        let path = self.variables.iter().rfind(|(name, _)| name == "PATH");
-        let path = path.map(|(_, path)| path.clone()).or_else(|| std::env::var_os("PATH"));
+        let path = self.value_of("PATH");
         // git runs its filters in the task's directory.
         let path = absolute_only(path.as_deref());
         let spawn = |git: &Path| self.command(git, &path)?.args(args).spawn();

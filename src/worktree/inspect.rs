@@ -12,7 +12,7 @@ use super::remove::delete_all;
 use super::review::review;
 use super::stage::{Snapshot, update_index};
 use super::tree::{Record, Tree};
-use super::untracked::Unsaved;
+use super::untracked::{Unsaved, Untracked};
 use super::{Result, listed};
 use crate::process::os::created_at;
 
@@ -23,12 +23,18 @@ pub(crate) struct Inspection {
     watch: Option<Watch>,
     /// The ignored files of an agent whose access times were reset.
     ignored: Vec<PathBuf>,
+    is_pristine: bool,
 }
 
 impl Inspection {
     /// The id of the tree object with the task's files.
     pub(crate) fn files(&self) -> &str {
         &self.snapshot.files
+    }
+
+    /// Whether the task has left nothing but these files: no ignored ones, no build and no empty directory.
+    pub(crate) fn is_pristine(&self) -> bool {
+        self.is_pristine
     }
 
     /// Prepares to learn which files the check reads. Nothing else may read the tree before the check.
@@ -59,12 +65,32 @@ impl Tree {
     /// Call it between the task and its check.
     pub(crate) fn inspect(&self) -> Result<Inspection> {
         let snapshot = Snapshot::take(&self.path, &self.record)?;
+        let untracked = Untracked::list(&snapshot.git)?;
+        let unsaved = self.unsaved_among(&untracked)?;
         Ok(Inspection {
-            unsaved: self.unsaved(&snapshot.git)?,
+            is_pristine: unsaved.is_empty() && !self.has_leftovers(&untracked),
+            unsaved,
             snapshot,
             watch: None,
             ignored: Vec::new(),
         })
+    }
+
+    /// As [`Inspection::watch`], for a tree that was just checked out, and is deleted after its check.
+    pub(crate) fn watch_fresh(&self, project: Option<&Project>) -> Result<Option<Watch>> {
+        project.map(|project| project.watch(&self.git()?)).transpose()
+    }
+
+    /// Notes and returns the doubts about the check of such a tree.
+    pub(crate) fn doubts_of_fresh(
+        &mut self,
+        watch: Option<Watch>,
+        project: Option<&Project>,
+        check: &str,
+    ) -> Result<Vec<String>> {
+        let doubts = project.zip(watch).map(|(project, watch)| project.doubts(&watch, check));
+        let doubts = doubts.unwrap_or_default();
+        self.warn(doubts.clone()).map(|()| doubts)
     }
 
     /// Notes the agent's files. Puts new and resolved ones into the index, since tools such as pre-commit look only at those that
@@ -155,7 +181,7 @@ impl Tree {
     /// Sets the output of the check apart from the work. Notes and returns the doubts about its result.
     pub(crate) fn after_check(
         &mut self,
-        Inspection { snapshot, unsaved, watch, mut ignored }: Inspection,
+        Inspection { snapshot, unsaved, watch, mut ignored, .. }: Inspection,
         project: Option<&Project>,
         check: &str,
         is_agent: bool,

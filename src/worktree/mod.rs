@@ -37,6 +37,7 @@ mod relocate;
 mod remove;
 mod review;
 mod scripts;
+mod settings;
 mod shared;
 mod space;
 mod stage;
@@ -61,10 +62,10 @@ pub(crate) use git::is_repository_variable;
 pub use include::included_files;
 pub(crate) use inspect::Inspection;
 pub(crate) use merge::{
-    BranchFacts, BranchSummary, BuildsOn, CatchUp, Foundation, Logged, Misfit, Omitted, Replayed,
-    Repository, Search, Seat, Target, Tips, live_diff,
+    BranchFacts, BranchSummary, BuildsOn, CatchUp, Foundation, Logged, Rebuild, Repository, Search,
+    Seat, Sought, Stage, Tips, Upkeep, live_diff,
 };
-pub use merge::{PUBLISHED, REBASED, USERS_REFERENCES};
+pub use merge::{PUBLISHED, USERS_REFERENCES};
 pub(crate) use open::{Request, Session, Start};
 pub(crate) use origin::has_uncommitted;
 pub(crate) use origin::{OriginError, committed_file, find_origin};

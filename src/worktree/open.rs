@@ -107,6 +107,7 @@ impl Trees {
         record.evidence = None;
         record.is_unchanged_reply = false;
         let seen = record.head.clone();
+        let mut catch_up = request.catch_up;
         if let Some(Session { work, base_branch, is_discarded: false, is_repair, .. }) = &session
             && *work.task_id != tree.record.task_id
             && (is_detached || !tree.is_ready())
@@ -115,12 +116,12 @@ impl Trees {
                 Some(continuation) => tree.continue_from(work, continuation)?,
                 None => {
                     let role = if *is_repair { Role::Repair } else { Role::Reply };
-                    tree.restart_if_taken(base_branch, work, role)?;
+                    catch_up = catch_up.or(tree.restart_if_taken(base_branch, work, role)?);
                 }
             }
         }
         let has_uncommitted = tree.is_ready() && !is_detached;
-        let catch_up = request.catch_up.filter(|_| !has_uncommitted);
+        let catch_up = catch_up.filter(|_| !has_uncommitted);
         let newest = catch_up.map(|kind| tree.find_newest(kind)).transpose()?.flatten();
         if let Some(newest) = newest.as_ref().filter(|_| !request.has_base_task) {
             tree.skip_to(newest)?;

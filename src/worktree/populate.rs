@@ -28,7 +28,9 @@ impl Tree {
         self.share_git_crypt()?;
         self.create_checkout()?;
         git.run(["read-tree", "--reset", "-u", "HEAD"])?;
-        self.clone_submodules(submodules(&git)?, self.record.repository.as_ref(), &self.path)?;
+        if self.path.join(".gitmodules").exists() {
+            self.clone_submodules(submodules(&git)?, self.record.repository.as_ref(), &self.path)?;
+        }
         let checkout = self.record.git_at(&self.record.repository);
         self.record.included =
             include::copy(&checkout, self.record.repository.as_ref(), &self.path, is_prepared)?;
@@ -64,7 +66,10 @@ impl Tree {
             self.check_space_left()?;
             let git = self.git()?;
             self.record.filters = git.programs()?;
-            self.save_baseline(&git)?;
+            // A tree that is only checked holds no work.
+            if self.record.candidate.is_none() {
+                self.save_baseline(&git)?;
+            }
         }
         (self.record.stage, self.record.setup) = (Stage::Ready, Some(canonical_hash(&setup)));
         self.save()

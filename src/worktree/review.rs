@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use regex_lite::Regex;
 
-use super::diff::{Purpose, file_changes};
+use super::diff::file_changes;
 use super::git::Git;
 use super::scripts::edited_scripts;
 use super::tree::Record;
@@ -72,7 +72,7 @@ pub(super) fn review(
     files: &str,
     check: Option<&str>,
 ) -> Result<Vec<String>> {
-    let start = record.diff_start(git, Purpose::Judging)?;
+    let start = record.diff_start(git)?;
     let diff =
         ["diff-tree", "-r", "--find-renames", "--no-ext-diff", "--no-textconv", &start, files];
     let changed = file_changes(&String::from_utf8_lossy(

@@ -68,7 +68,7 @@ impl Tree {
             &self.record.subject,
             files,
         ];
-        with_identity(self.repository_git()).text(commit)
+        with_identity(self.repository_git())?.text(commit)
     }
 
     /// The commits that the work started from, and the first of them in words. A repair has two.

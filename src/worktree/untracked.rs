@@ -4,14 +4,14 @@
 //! there does not count, and no git runs with a submodule's filters.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use super::disposable::{REPORTS, head, is_build_output, is_disposable, is_generated};
-use super::git::{Git, fields, submodules};
+use super::git::{Git, fields};
 use super::tree::{BASELINE, Tree};
 use super::{Result, listed};
 use crate::domain::fnv::fnv;
@@ -36,7 +36,29 @@ struct Entry {
 /// The task's own ignored files, each with a hash of its beginning.
 pub(super) struct Unsaved(HashMap<PathBuf, (Entry, u128)>);
 
+/// The outermost files and directories that an index lacks, and its submodules.
+pub(super) struct Untracked(Vec<(PathBuf, bool)>);
+
+impl Untracked {
+    pub(super) fn list(git: &Git) -> Result<Untracked> {
+        let listed = git.run(["ls-files", "-z", "--others", "--directory", "--stage", "-t"])?;
+        let root = |entry: &OsStr| match entry.as_bytes() {
+            [b'?', b' ', path @ ..] => Some((OsStr::from_bytes(path).into(), false)),
+            [_, b' ', rest @ ..] if rest.starts_with(b"160000 ") => Some((
+                OsStr::from_bytes(rest.splitn(2, |byte| *byte == b'\t').nth(1)?).into(),
+                true,
+            )),
+            _ => None,
+        };
+        Ok(Untracked(fields(&listed).filter_map(root).collect()))
+    }
+}
+
 impl Unsaved {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// The regular files outside submodules.
     pub(super) fn files(&self) -> impl Iterator<Item = &Path> {
         let entries = self.0.values().map(|(entry, _)| entry).filter(|entry| !entry.is_submodule);
@@ -46,8 +68,11 @@ impl Unsaved {
 
 impl Tree {
     pub(super) fn save_baseline(&self, git: &Git) -> Result<()> {
-        let fingerprints: Vec<u8> =
-            self.entries(git)?.iter().flat_map(|entry| entry.fingerprint).collect();
+        let fingerprints: Vec<u8> = self
+            .entries(&Untracked::list(git)?)?
+            .iter()
+            .flat_map(|entry| entry.fingerprint)
+            .collect();
         Ok(disk::write(&self.path.with_extension(BASELINE), &fingerprints).map(drop)?)
     }
 
@@ -57,17 +82,36 @@ impl Tree {
     }
 
     fn new_entries(&self, git: &Git) -> Result<Vec<Entry>> {
-        let (baseline, mut entries) = (self.baseline()?, self.entries(git)?);
+        self.new_among(&Untracked::list(git)?)
+    }
+
+    fn new_among(&self, untracked: &Untracked) -> Result<Vec<Entry>> {
+        let (baseline, mut entries) = (self.baseline()?, self.entries(untracked)?);
         entries.retain(|entry| !baseline.contains(&entry.fingerprint));
         Ok(entries)
     }
 
     pub(super) fn unsaved(&self, git: &Git) -> Result<Unsaved> {
+        self.unsaved_among(&Untracked::list(git)?)
+    }
+
+    /// Whether there is a directory that no preparation has put there, and that a check could depend on, such as a build.
+    pub(super) fn has_leftovers(&self, untracked: &Untracked) -> bool {
+        let is_prepared = |path: &Path| {
+            self.record.is_provided(path)
+                || self.record.included.iter().any(|it| Path::new(it).starts_with(path))
+        };
+        let roots =
+            untracked.0.iter().filter(|(_, is_submodule)| !is_submodule).map(|(root, _)| root);
+        roots.into_iter().any(|root| self.path.join(root).is_dir() && !is_prepared(root))
+    }
+
+    pub(super) fn unsaved_among(&self, untracked: &Untracked) -> Result<Unsaved> {
         let with_head = |entry: Entry| {
             let hash = fnv(&head(&entry.path, HEAD_BYTES));
             (entry.path.clone(), (entry, hash))
         };
-        Ok(Unsaved(self.new_entries(git)?.into_iter().map(with_head).collect()))
+        Ok(Unsaved(self.new_among(untracked)?.into_iter().map(with_head).collect()))
     }
 
     /// Adds the files that a check has created to the baseline. An agent runs the tests too, so reports and builds that the
@@ -223,13 +267,9 @@ impl Tree {
             .reduce(|one, other| format!("{one}; {other}")))
     }
 
-    fn entries(&self, git: &Git) -> Result<Vec<Entry>> {
-        let untracked = git.run(["ls-files", "-z", "--others", "--directory"])?;
-        let untracked = fields(&untracked).map(|path| (PathBuf::from(path), false));
+    fn entries(&self, untracked: &Untracked) -> Result<Vec<Entry>> {
         let mut entries = Vec::new();
-        for (root, is_submodule) in
-            untracked.chain(submodules(git)?.into_iter().map(|(path, _)| (path, true)))
-        {
+        for (root, is_submodule) in untracked.0.iter().cloned() {
             let start: PathBuf = self.path.join(&root).components().collect();
             let tracked = if is_submodule { self.tracked_in(&start) } else { HashSet::new() };
             let mut paths = vec![start];

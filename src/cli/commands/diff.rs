@@ -1,6 +1,7 @@
 //! `leasehold diff`.
 
 mod code;
+mod due_check;
 mod merged;
 
 use leasehold::Config;
@@ -59,7 +60,9 @@ pub(crate) struct Diff {
     /// Print a description of the merged branch for a pull request, in Markdown
     #[arg(long, conflicts_with_all = ["stat", "name_only", "json", "last_turn", "mark_reviewed"])]
     description: bool,
-    /// Fail, and show nothing, if the merged branch conflicts with its base or holds discarded work
+    /// Fail, and show nothing, unless the merged branch can be taken
+    ///
+    /// If its base has moved, this first waits until the branch has been checked with the new commits, or runs that check itself.
     #[arg(long, conflicts_with_all = ["last_turn", "mark_reviewed"])]
     verify: bool,
     /// Show only the changes since your last reply
@@ -103,7 +106,11 @@ struct Printed<'a> {
 }
 
 impl Diff {
-    pub(crate) async fn run(&self, store: &StoreOption) -> Result<(), Failure> {
+    pub(crate) async fn run(
+        &self,
+        store: &StoreOption,
+        command: &clap::Command,
+    ) -> Result<(), Failure> {
         let queue = abridged(&store.read()?);
         let pager = (!self.no_pager && !self.json).then(Paging::if_wanted).flatten();
         let limit = match self.stat || self.name_only || self.mark_reviewed {
@@ -118,6 +125,12 @@ impl Diff {
         let is_branch = word.starts_with(MERGED_PREFIX) && !self.last_turn && !self.mark_reviewed;
         let is_merged = self.merged || self.description || self.verify;
         if is_merged || is_branch && queue.find(word).await.is_err() {
+            if self.verify {
+                let branch = self.merged_branch(&queue).await?;
+                if !branch.can_be_taken {
+                    due_check::run(&branch, store, &self.state, command).await?;
+                }
+            }
             return self.run_merged(&queue, limit, pager.as_ref()).await;
         }
         let task = tasks::find(&queue, word).await?;

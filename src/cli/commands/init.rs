@@ -1,5 +1,6 @@
 //! `leasehold init`.
 
+mod changelog;
 mod on_box;
 mod plan;
 mod proof;
@@ -181,7 +182,8 @@ impl Init {
         if self.no_try && level.is_none() {
             note_not_isolated(&Said::at(Some(state_dir), &directory));
         }
-        Ok(())
+        // On a box, the file would be written to the wrong checkout.
+        changelog::offer_union(&directory, laptop.is_none() && !self.trust)
     }
 
     /// These values have the same form in JSON and in TOML.

@@ -15,8 +15,8 @@ use crate::view::harmless::harmless;
 /// Check the store for inconsistencies, without changing it
 ///
 /// The history of each task must lead to its status in allowed steps. A running task needs an owner and a lease, and no two
-/// share an exclusive key. Attempts, notifications and events must agree with the history. Exit code 1 means that something
-/// is wrong.
+/// share an exclusive key. Attempts, notifications and events must agree with the history. A merged branch must be its base
+/// plus the results that it lists. Exit code 1 means that something is wrong.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Verify {
     /// Print a JSON object: tasks, transitions, notifications, and faults with task_id, check and what

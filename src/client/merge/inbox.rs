@@ -11,9 +11,7 @@ use super::git_facts::{Answer, Answers, Question, ask_git};
 use crate::client::left_out::LeftOutReason;
 use crate::client::{Queue, sleep};
 use crate::config::host_name;
-use crate::domain::capability::has_option;
 use crate::domain::checkouts::Home;
-use crate::domain::merge::Work;
 use crate::domain::merge::{ResultState, TaskResult, merged_branch};
 use crate::domain::status::Status;
 use crate::domain::work::advice::Hindrance;
@@ -29,7 +27,7 @@ use crate::store::ops::{
     stored_turns, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
-use crate::worktree::{BranchSummary, Search, WorktreeError, has_uncommitted, listed};
+use crate::worktree::{BranchSummary, Search, WorktreeError, has_uncommitted};
 
 /// A piece of work with its state.
 #[derive(Debug, Clone)]
@@ -55,7 +53,7 @@ pub(in crate::client) struct Inbox {
     pub entries: Vec<Entry>,
     /// The merged branches that hold any of them.
     pub branches: Vec<MergedBranch>,
-    /// The merged branches that have started afresh in the period.
+    /// The commits of the user that merged branches have left out in the period.
     pub set_aside: Vec<SetAsideBranch>,
 }
 
@@ -114,23 +112,6 @@ impl Queue {
         Ok(merges)
     }
 
-    /// Warns that a reply to partly taken work will drop the rest, or else of [edits](Queue::edits_warning) that it lacks.
-    pub(in crate::client) async fn rest_warning(
-        &self,
-        task: &Run,
-    ) -> Result<Option<String>, Error> {
-        let id = self.source_of(task).await?;
-        let entry = self.inbox_of(vec![id.clone()]).await?.pop();
-        let rest = entry.and_then(|Entry { stored, git, .. }| {
-            let rest = listed(git.branch.rest)?;
-            Some(format!(
-                "the reply starts from {}, and drops what you have not taken of {rest}; that stays in commit {:.10}",
-                stored.base_branch, stored.work.head
-            ))
-        });
-        if rest.is_some() { Ok(rest) } else { self.edits_warning(&id).await }
-    }
-
     /// Warns that a reply to this task will not see what the user does in a checkout of its branch. We never move such a branch.
     pub(in crate::client) async fn edits_warning(&self, id: &str) -> Result<Option<String>, Error> {
         let Some(Entry { stored, git, .. }) = self.inbox_of(vec![id.into()]).await?.pop() else {
@@ -152,7 +133,7 @@ impl Queue {
         )))
     }
 
-    /// Whether the merge queue has stopped at this task, and the user has merged the work by hand.
+    /// Whether the merge queue has stopped at this task, and the work was merged another way: by hand, or by the repair of other work.
     async fn is_overtaken(&self, last: &Run) -> Result<bool, Error> {
         let is_settled = last
             .merge_request()
@@ -161,7 +142,13 @@ impl Queue {
             return Ok(false);
         }
         let entry = self.inbox_of(vec![self.source_of(last).await?]).await?.pop();
-        Ok(entry.is_some_and(|entry| entry.result.state == ResultState::Taken))
+        let has_arrived = |entry: Entry| match entry.result.state {
+            ResultState::Merged => {
+                entry.git.branch.has_branch && last.state() == Some(Status::Cancelled)
+            }
+            state => state == ResultState::Taken,
+        };
+        Ok(entry.is_some_and(has_arrived))
     }
 
     /// As [`Queue::last_merges`], for the tasks of the batch with this id.
@@ -219,10 +206,19 @@ impl Queue {
 
         let mut inbox = Inbox::default();
         for mut stored in results {
-            let git = answers.remove(&stored.work.tree_id).unwrap_or_else(|| unasked(&stored));
+            let found = answers.remove(&stored.work.tree_id);
+            // The series has the last word on a discard, which git's errors do not bring back.
+            let mut git = found.unwrap_or_else(|| unasked(&stored));
+            if stored.is_discarded && !git.is_taken() && !git.is_on_offer() {
+                let place = git.branch.place;
+                git = unasked(&stored);
+                git.branch.place = place;
+            }
+            stored.is_discarded &= !git.is_on_offer();
             stored.tree.stat = git.stat.unwrap_or(stored.tree.stat);
             let turns = turns.remove(&stored.tree.tree_id);
-            let turns = turns.unwrap_or_else(|| StoredTurns::of(&stored.task));
+            let mut turns = turns.unwrap_or_else(|| StoredTurns::of(&stored.task));
+            turns.is_discarded &= !git.is_on_offer();
             let key = (stored.tree.repository.clone(), stored.base_branch.clone());
             let merged =
                 bases.get(&key).and_then(|base| base.merged.as_ref()).zip(unwanted.get(&key));
@@ -231,11 +227,11 @@ impl Queue {
         }
 
         for ((repository, base_branch), base) in bases {
-            let recent = base.set_aside.into_iter().filter(|(at, _)| *at >= since);
-            inbox.set_aside.extend(recent.map(|(_, reference)| SetAsideBranch {
+            let recent = base.left_out.into_iter().filter(|(at, _)| *at >= since);
+            inbox.set_aside.extend(recent.map(|(_, commit)| SetAsideBranch {
                 repository: repository.clone(),
                 branch: merged_branch(&base_branch),
-                reference,
+                reference: commit.to_string(),
             }));
             let is_of_base = |entry: &&Entry| {
                 entry.stored.tree.repository == repository
@@ -255,7 +251,7 @@ impl Queue {
         summary: &BranchSummary,
         known: &[StoredResult],
     ) -> Result<Vec<Hindrance>, Error> {
-        let mut missing: HashSet<&str> = summary.offered.iter().map(|it| &*it.tree_id).collect();
+        let mut missing: HashSet<&str> = summary.offered.iter().map(|it| &*it.work).collect();
         let mut offered =
             Vec::from_iter(known.iter().filter(|it| missing.remove(&*it.tree.tree_id)));
         let mut others = Vec::new();
@@ -277,9 +273,7 @@ impl Queue {
     }
 
     async fn ask_git(&self, results: &[StoredResult], since: f64) -> Answers {
-        let is_asked = |it: &&StoredResult| {
-            it.work.branch.is_some() && !it.is_discarded && !it.tree.awaits_import()
-        };
+        let is_asked = |it: &&StoredResult| it.work.branch.is_some() && !it.tree.awaits_import();
         let asked = Vec::from_iter(results.iter().filter(is_asked));
         if asked.is_empty() {
             return Answers::default();
@@ -294,10 +288,11 @@ impl Queue {
             repository: result.tree.repository.clone(),
             base_branch: result.base_branch.clone(),
             base_name: result.tree.base_name.clone(),
-            search: if result.task.updated_at >= Some(since) {
+            // Only the series can tell that discarded work was taken anyway.
+            search: if result.task.updated_at >= Some(since) && !result.is_discarded {
                 Search::Always
             } else {
-                Search::WhileOffered
+                Search::WithBranch
             },
             is_here: self.is_here(&result.tree),
             seat: match &own_root {
@@ -311,8 +306,7 @@ impl Queue {
 
         let ask = {
             let questions = Arc::clone(&questions);
-            let shared = Arc::clone(&self.shared);
-            off_thread(move || ask_git(&questions, since.is_finite(), &shared.git_memory))
+            off_thread(move || ask_git(&questions))
         };
         let answers = match self.git_timeout {
             None => ask.await.map_err(|error| error.to_string()),
@@ -386,25 +380,19 @@ fn describe(
     let offered = Vec::from_iter(entries.iter().filter(|entry| entry.git.is_on_offer()));
     let first = offered.first()?;
     let held = summary.offered.iter().map(|work| {
-        let entry = entries.iter().find(|entry| entry.stored.work.tree_id == work.tree_id);
+        let entry = entries.iter().find(|entry| entry.stored.work.tree_id == work.work);
         HeldResult {
             name: entry.map_or(&work.name, |entry| &entry.stored.work.name).clone(),
-            task: entry.map_or(work.task_id.to_string(), |entry| entry.stored.task.id.clone()),
+            task: entry.map_or(work.task.to_string(), |entry| entry.stored.task.id.clone()),
             state: entry.map(|entry| entry.piece.summary.state),
         }
     });
-    let stacked = |work: &Work| {
-        let entry = offered.iter().find(|entry| entry.stored.work.tree_id == work.tree_id)?;
-        let needs = entry.stored.task.required_capabilities.as_ref().map(|it| &*it.0);
-        has_option(needs, "stack").then_some(entry.stored.work.name.as_str())
-    };
     let mut branch = MergedBranch::new(
         &first.stored.tree.repository,
         &first.stored.base_branch,
         first.git.destination.clone()?,
         summary,
         unwanted,
-        summary.offered.iter().find_map(stacked),
     );
     branch.task_ids = offered.iter().map(|entry| entry.stored.task.id.clone()).collect();
     let outdated = offered.iter().filter(|entry| entry.location().is_open());

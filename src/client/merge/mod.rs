@@ -14,7 +14,7 @@ use super::environment::Renewed;
 use super::left_out::{LeftOut, LeftOutReason, TaskRef};
 use super::{NewTask, Queue, Selection};
 use crate::domain::checkouts::Home;
-use crate::domain::merge::{MergeRequest, ResultState, Work};
+use crate::domain::merge::{MergeRequest, ResultState};
 use crate::domain::spec::Words;
 use crate::environment::Variables;
 use crate::error::{Error, InvalidArgument};
@@ -106,7 +106,7 @@ enum Step {
     /// Takes the tasks out of the report, and deletes their branch in a repository.
     Discard {
         task_ids: Vec<String>,
-        branch: Option<(String, Work)>,
+        branch: Option<Box<StoredResult>>,
     },
 }
 
@@ -173,7 +173,7 @@ impl Queue {
                     plan.report.skipped.extend(label.map(|label| LeftOut::new(label, reason)));
                     continue;
                 }
-                let branch = Some((stored.tree.repository, stored.work));
+                let branch = Some(Box::new(stored));
                 plan.steps.extend(label.zip(Some(Step::Discard { task_ids: Vec::new(), branch })));
             }
         }
@@ -212,18 +212,20 @@ impl Queue {
         let MergePlan { steps, caller, mut report } = plan;
         let is_alone = steps.len() == 1;
         self.meter.reach(Stage::Storing, 0, steps.len());
-        let mut reverts = Vec::new();
+        let mut joint = Vec::new();
         let mut others = Vec::new();
         for (task, step) in steps {
             match step {
-                Step::Queue(merge) if merge.request.is_revert => reverts.push((task, merge)),
+                Step::Queue(merge) if merge.request.is_revert || merge.request.is_restored => {
+                    joint.push((task, merge))
+                }
                 step => others.push((task, step)),
             }
         }
-        // Store the reverts together: if the first one fails alone, the worker looks for the others.
-        if !reverts.is_empty() {
-            let count = reverts.len();
-            let queued = self.queue_merges(reverts, caller.as_ref(), &mut report);
+        // Store these together, since the first one does the work of the others too.
+        if !joint.is_empty() {
+            let count = joint.len();
+            let queued = self.queue_merges(joint, caller.as_ref(), &mut report);
             self.meter.count(count, queued, |()| count).await?;
         }
         for (task, step) in others {
@@ -290,11 +292,15 @@ impl Queue {
                 let at = self.shared.clock.now();
                 let other_repository = branch
                     .as_ref()
-                    .map(|(path, _)| path.clone())
+                    .map(|result| result.tree.repository.clone())
                     .filter(|path| self.checkouts().excludes(&Home::Root(path.clone())));
                 let deleted = match branch {
-                    Some((path, work)) => {
-                        in_repository(&path, move |it| it.discard(&work, at)).await
+                    Some(result) => {
+                        let StoredResult { tree, work, base_branch, .. } = *result;
+                        in_repository(&tree.repository, move |it| {
+                            it.discard(&work, &base_branch, at)
+                        })
+                        .await
                     }
                     None => Ok((None, None)),
                 };

@@ -47,6 +47,11 @@ impl Queue {
         if discards {
             // Later work may build on earlier work.
             selected.sort_on(|(_, entry)| Reverse(entry.and_then(|it| it.git.branch.rank)));
+        } else {
+            // Work that comes back does so in its old order, and before new work.
+            selected.sort_on(|(_, entry)| {
+                entry.and_then(|it| it.git.branch.place).unwrap_or(usize::MAX)
+            });
         }
         let mut plan = MergePlan { caller: options.caller.clone(), ..MergePlan::default() };
         plan.report.warnings = self.name_warnings(selection).await?;
@@ -191,7 +196,7 @@ impl Queue {
         }
         if self.is_here(&stored.tree) {
             let base = base_branch.to_owned();
-            match in_repository(&stored.tree.repository, move |it| Ok(it.objection(&base))).await {
+            match in_repository(&stored.tree.repository, move |it| it.objection(&base)).await {
                 Ok(None) => {}
                 Ok(Some((why, advice))) => return refused(&why, advice),
                 Err(error) => {
@@ -264,10 +269,7 @@ impl Queue {
             return self.queue_step(entry, request, options).await;
         }
         task_ids.extend(stored.task_ids.iter().chain(&stored.merge_ids).cloned());
-        Ok(Step::Discard {
-            task_ids,
-            branch: (!is_gone).then(|| (path.clone(), stored.work.clone())),
-        })
+        Ok(Step::Discard { task_ids, branch: (!is_gone).then(|| Box::new(stored.clone())) })
     }
 
     /// The submitter of a result that only the store has, if that is somebody else.

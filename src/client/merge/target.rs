@@ -33,7 +33,7 @@ pub(in crate::client) async fn check_target(
     let base = key.1.clone();
     // A reply may come from a host that lacks the repository.
     let found =
-        in_repository(&key.0, move |it| Ok((it.objection(&base), it.identity()?))).await.ok();
+        in_repository(&key.0, move |it| Ok((it.objection(&base)?, it.identity()?))).await.ok();
     if let Some((Some((why, rule)), _)) = found {
         let given = format!("queued with merge (--merge, or the project file), since {why}");
         return Err(InvalidArgument { what: "a task", given, rule }.into());

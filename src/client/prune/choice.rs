@@ -7,6 +7,7 @@ use crate::client::Queue;
 use crate::client::left_out::{LeftOut, LeftOutReason};
 use crate::client::selection::{Selected, Selection};
 use crate::domain::pruning::Pruning;
+use crate::domain::series::RECOVERABLE_SECONDS;
 use crate::domain::status::Status;
 use crate::error::{Error, InvalidArgument};
 use crate::store::ops::{
@@ -135,6 +136,16 @@ impl Queue {
         } else if named.is_none() {
             for id in self.earlier_turns_of_open_work(&found.task_ids).await? {
                 held.entry(id).or_insert(LeftOutReason::StillOpen);
+            }
+        }
+        if named.is_none() {
+            let since = self.shared.clock.now() - RECOVERABLE_SECONDS;
+            for result in self.results_of(found.task_ids.clone()).await? {
+                if result.work.branch.is_some() && result.discarded_at > Some(since) {
+                    for id in result.task_ids {
+                        held.entry(id).or_insert(LeftOutReason::Restorable);
+                    }
+                }
             }
         }
         let mut going: HashSet<&String> =

@@ -1,25 +1,32 @@
-//! Rebuilds a merged branch with stacked work once it can no longer be taken. No agent is asked.
+//! Rebuilds and checks a merged branch whenever its base moves. No agent is asked.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use tracing::{debug, info, warn};
 
 use crate::client::Queue;
 use crate::client::copy::as_submitted;
 use crate::client::environment::Renewed;
-use crate::client::merge::inbox::Entry;
+use crate::client::merge::in_repository;
 use crate::domain::merge::{MergeRequest, base_branch, limit_name};
-use crate::domain::work::advice::Hindrance;
-use crate::error::Error;
+use crate::error::{Error, InvalidArgument};
 use crate::off_thread::off_thread;
-use crate::store::ops::{Examine, Submit, Watched, pending_merges, watched_results};
-use crate::worktree::{Tips, WorktreeError};
+use crate::report::merged::MergedBranch;
+use crate::store::ops::{Examine, Submit, SubmitMerge, Watched, pending_merges, watched_results};
+use crate::worktree::{Tips, Upkeep, WorktreeError};
 
-/// A base branch whose merged branch has stacked work.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Stack {
+/// A base branch with a merged branch.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Base {
     repository: String,
-    base_branch: String,
+    branch: String,
+}
+
+impl Base {
+    async fn upkeep(&self) -> Result<Upkeep, WorktreeError> {
+        let branch = self.branch.clone();
+        in_repository(&self.repository, move |it| it.upkeep(&branch)).await
+    }
 }
 
 impl Queue {
@@ -29,87 +36,128 @@ impl Queue {
         if watched.is_empty() {
             return Ok(false);
         }
-        let trees = self.worktrees(watched.iter().map(|it| it.task_id.clone()).collect()).await?;
-        let mut stacks: BTreeMap<Stack, Vec<Watched>> = BTreeMap::new();
-        for result in watched {
-            if let Some(tree) = trees.get(&result.task_id).filter(|tree| self.is_here(tree)) {
-                let repository = tree.repository.clone();
-                let stack = Stack { repository, base_branch: base_branch(&tree.base_name).into() };
-                stacks.entry(stack).or_default().push(result);
-            }
+        let results =
+            self.results_of(watched.iter().map(|it| it.task_id.clone()).collect()).await?;
+        let mut bases: BTreeMap<Base, Vec<Watched>> = BTreeMap::new();
+        for result in results.into_iter().filter(|result| self.is_here(&result.tree)) {
+            let own = watched.iter().filter(|it| result.task_ids.contains(&it.task_id)).cloned();
+            let branch = base_branch(&result.base_branch).into();
+            bases
+                .entry(Base { repository: result.tree.repository.clone(), branch })
+                .or_default()
+                .extend(own);
         }
 
         let pending = self.read(pending_merges()).await?;
         let mut has_rebuild = false;
-        for (stack, results) in stacks {
-            let limit = limit_name(&stack.repository, &stack.base_branch);
-            if pending.iter().any(|merge| merge.limit == limit) {
-                continue;
-            }
-            let read = move || Tips::read(&stack.repository, &stack.base_branch);
-            match off_thread(read).await.map_err(WorktreeError::from).flatten() {
-                Ok(tips) => has_rebuild |= self.examine(limit, tips, &results).await?,
-                // The report says that the state of its results is unknown.
-                Err(error) => debug!(%error, "cannot read a merged branch"),
+        for (base, results) in bases {
+            let limit = limit_name(&base.repository, &base.branch);
+            if pending.iter().all(|merge| merge.limit != limit) {
+                has_rebuild |= self.examine(&base, limit, results).await?;
             }
         }
         Ok(has_rebuild)
     }
 
-    async fn examine(&self, limit: String, tips: Tips, results: &[Watched]) -> Result<bool, Error> {
-        if results.iter().all(|it| it.examined_tips.as_ref() == Some(&tips.listing)) {
-            return Ok(false);
-        }
-        let ids = Vec::from_iter(results.iter().map(|it| it.task_id.clone()));
-        let inbox = self.inbox(self.results_of(ids.clone()).await?, f64::NEG_INFINITY).await?;
-        if inbox.entries.iter().any(|entry| entry.git.error.is_some()) {
-            return Ok(false);
-        }
-        let on_offer = inbox.entries.iter().filter(|entry| entry.git.is_on_offer());
-        let entries: HashMap<&String, &Entry> = on_offer
-            .flat_map(|entry| entry.stored.task_ids.iter().map(move |id| (id, entry)))
-            .collect();
-        let (offered, gone): (Vec<_>, Vec<_>) =
-            ids.into_iter().partition(|id| entries.contains_key(id));
+    /// Each state of the branches is examined once, since a second rebuild would end like the first.
+    async fn examine(
+        &self,
+        base: &Base,
+        limit: String,
+        results: Vec<Watched>,
+    ) -> Result<bool, Error> {
+        let found = async {
+            let Base { repository, branch } = base.clone();
+            let tips = off_thread(move || Tips::read(&repository, &branch)).await??.listing;
+            if results.iter().all(|it| it.examined_tips.as_ref() == Some(&tips)) {
+                return Ok(None);
+            }
+            Ok::<_, WorktreeError>(Some((tips, base.upkeep().await?)))
+        };
+        // The report says that the state of its results is unknown.
+        let found = found.await.inspect_err(|error| debug!(%error, "cannot read a merged branch"));
+        let Ok(Some((tips, upkeep))) = found else { return Ok(false) };
 
-        let needs_rebuild = inbox.branches.iter().any(|it| it.hindrance == Some(Hindrance::Misfit));
-        // A second rebuild on the same commit would end like the first.
-        let is_new = |base: &String| results.iter().all(|it| it.rebuilt_on.as_ref() != Some(base));
-        let base = tips.base.filter(|base| needs_rebuild && !tips.is_checked_out && is_new(base));
-        let merged = offered.iter().filter_map(|id| Some((id, *entries.get(id)?)));
-        let newest = merged.max_by_key(|(_, entry)| entry.git.branch.rank);
         let mut renewed = Renewed::default();
         let mut rebuild = None;
-        if let Some((base, (id, entry))) = base.zip(newest) {
-            match self.rebuild(id, entry, &mut renewed).await {
-                Ok(submit) => rebuild = Some((submit, base)),
+        if upkeep.needs_rebuild {
+            match self.rebuild_task(&upkeep, &mut renewed).await {
+                Ok(submit) => rebuild = Some(submit),
                 Err(error @ Error::Store(_)) => return Err(error),
                 Err(error) => warn!(%error, "cannot queue the rebuild of a merged branch"),
             }
         }
+        // One result is enough to find the base by. The newest one outlives the others.
+        let mut gone = Vec::from_iter(results.into_iter().map(|it| it.task_id));
+        let newest = upkeep.task_ids.iter().rfind(|id| gone.iter().any(|it| **it == ***id));
+        let kept = newest
+            .map(ToString::to_string)
+            .or_else(|| gone.last().filter(|_| !upkeep.task_ids.is_empty()).cloned());
+        gone.retain(|id| Some(id) != kept.as_ref());
 
-        let id = rebuild.as_ref().map(|(submit, _)| submit.id.clone());
+        let id = rebuild.as_ref().map(|submit| submit.id.clone());
         let stored =
-            self.write(Examine { limit, tips: tips.listing, offered, gone, rebuild }).await;
+            self.write(Examine { limit, tips, offered: Vec::from_iter(kept), gone, rebuild }).await;
         self.queued(stored.map(|()| String::new()).map_err(Into::into), renewed).await?;
         id.iter().for_each(|task_id| info!(%task_id, "a merged branch needs a rebuild"));
         Ok(id.is_some())
     }
 
-    /// Builds the rebuild from a merged task, whose environment its checks get. Erased values stay unset.
-    async fn rebuild(
+    /// Queues the rebuild that a merged branch needs, also if the last one has failed. Returns the id of the task to wait for, which
+    /// may be a merge that is in the queue already, and whether it is a rebuild. `None` if the branch needs neither.
+    pub(crate) async fn request_rebuild(
         &self,
-        id: &str,
-        entry: &Entry,
-        renewed: &mut Renewed,
-    ) -> Result<Submit, Error> {
-        let task = self.task(id).await?;
+        branch: &MergedBranch,
+    ) -> Result<Option<(String, bool)>, Error> {
+        let base =
+            Base { repository: branch.repository.clone(), branch: branch.base_branch.clone() };
+        let limit = limit_name(&base.repository, &base.branch);
+        let pending = self.read(pending_merges()).await?;
+        if let Some(merge) =
+            pending.into_iter().find(|it| it.limit == limit && it.request.is_some())
+        {
+            return Ok(Some((merge.task_id, merge.is_rebuild)));
+        }
+        let unreadable = |error: WorktreeError| InvalidArgument {
+            what: "the merged branch",
+            given: format!("rebuilt, since its repository cannot be read: {error}"),
+            rule: "try again",
+        };
+        let upkeep = base.upkeep().await.map_err(unreadable)?;
+        if !upkeep.needs_rebuild {
+            return Ok(None);
+        }
+        let mut renewed = Renewed::default();
+        let submit = self.rebuild_task(&upkeep, &mut renewed).await?;
+        let id = submit.id.clone();
+        let stored =
+            self.insert(vec![SubmitMerge { submit, failed: None, new_base: None }], &[&id]).await;
+        self.queued(stored.map(|_| id.clone()).map_err(Into::into), renewed).await?;
+        Ok(Some((id, true)))
+    }
+
+    /// Builds the rebuild from the newest merged task that the store has, whose environment its checks get. Erased values stay unset.
+    async fn rebuild_task(&self, upkeep: &Upkeep, renewed: &mut Renewed) -> Result<Submit, Error> {
+        let ids = Vec::from_iter(upkeep.task_ids.iter().map(ToString::to_string));
+        let results = self.results_of(ids.clone()).await?;
+        let with_result = |id: &'_ String| {
+            Some((id.clone(), results.iter().find(|it| it.task_ids.contains(id))?))
+        };
+        let Some((id, result)) = ids.iter().rev().find_map(with_result) else {
+            let given = "rebuilt, since this store has none of its tasks".into();
+            return Err(InvalidArgument {
+                what: "the merged branch",
+                given,
+                rule: "merge another result",
+            }
+            .into());
+        };
+        let task = self.task(&id).await?;
         let stored = self.settings_of(&task).await?;
         let (mut source, erased) = as_submitted(task, stored)?;
         source.settings.env.retain(|name, _| !erased.contains(name));
-        source.settings.submitter = self.submitters(vec![id.into()]).await?.remove(id);
-        let request =
-            MergeRequest { task: id.into(), is_rebuild: true, ..MergeRequest::from(&entry.stored) };
+        source.settings.submitter = self.submitters(vec![id.clone()]).await?.remove(&id);
+        let request = MergeRequest { task: id, is_rebuild: true, ..MergeRequest::from(result) };
         let mut rebuild = source.into_merge(&request);
         self.renew(&mut rebuild.settings, None, renewed)?;
         self.checked_step(rebuild)

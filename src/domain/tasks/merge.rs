@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use next::{Ended, Next, next_step};
 
+use crate::domain::series::Series;
 use crate::domain::stored_text;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map};
@@ -138,8 +139,7 @@ pub(crate) struct Work {
     /// The versions before its replies and repairs, oldest first.
     pub earlier: Vec<Work>,
     pub branch: Option<String>,
-    /// The last commit of the merged branch that held it. Later work may have changed the same lines, so after a squash only
-    /// this commit shows that the user has it.
+    /// The last commit of the merged branch that held it. It groups the results that a series lacks, since they are older.
     pub merged_tip: Option<CommitId>,
     /// Only read for a merge.
     #[serde(skip)]
@@ -173,18 +173,13 @@ pub(crate) struct Candidate {
     pub held: Vec<String>,
     /// Those of them whose check was replaced.
     pub unchecked: Vec<String>,
-    /// Whether the merged branch cannot take in its base, and must start afresh first.
-    pub is_stale: bool,
+    /// The series that `commit` is derived from, and the commit with the record that it replaces.
+    pub series: Series,
+    pub record: Option<String>,
     /// For a discard that rewrites the merged branch, the oldest commit that it drops.
     pub erased: Option<String>,
     /// For a revert, what to do if later work needs this work.
     pub advice: String,
-    /// For a revert, the other results that its commit also removes.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub companions: Vec<Work>,
-    /// For a revert, a second try that also removes the companions. It runs if this commit fails its checks.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub with_companions: Option<Box<Candidate>>,
     /// Why the checks are not quite those of the tasks.
     pub doubts: Vec<String>,
     /// Whether an agent has worked on it since a user last asked for its merge.
@@ -196,25 +191,9 @@ pub(crate) struct Candidate {
     pub verdict: Option<Verdict>,
 }
 
-impl Candidate {
-    /// Returns this revert with its commit replaced by the one that also removes the companions.
-    pub fn widened(&self) -> Option<Candidate> {
-        let Candidate { commit, erased, held, companions, .. } = *self.with_companions.clone()?;
-        Some(Candidate { commit, erased, held, companions, with_companions: None, ..self.clone() })
-    }
-}
-
-/// What a revert needs to know about the other results in the merged branch.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Neighbours {
-    /// The ids of the stacked tasks that merged branches offer.
-    pub stacked: Vec<String>,
-    /// The results to remove as well. Each is waiting to be discarded.
-    pub companions: Vec<Work>,
-}
-
 /// What the checks of a merge have shown.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(crate) enum Checked {
     /// None of its tasks has a check.
     Nothing,
@@ -231,6 +210,10 @@ impl Checked {
             Checked::Passed => stored_text::PASSED.into(),
             Checked::Doubted(doubts) => format!("{}{doubts}", stored_text::PASSED),
         }
+    }
+
+    pub fn is_doubted(&self) -> bool {
+        matches!(self, Checked::Doubted(_))
     }
 
     pub fn parse(text: &str) -> Checked {
@@ -254,7 +237,7 @@ pub(crate) enum Verdict {
     Refused(String),
     /// The merge waits, because moving the branch would change a checkout.
     CheckedOut(String),
-    /// The merge starts again, because the branch has moved or started afresh.
+    /// The merge starts again, because the branch has changed.
     Moved(String),
 }
 

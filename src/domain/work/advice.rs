@@ -64,8 +64,8 @@ impl Branches {
 /// Why a merged branch must not be taken now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Hindrance {
-    /// It no longer fits its base, and must be rebuilt.
-    Misfit,
+    /// It has not passed its checks together with today's base.
+    CheckDue,
     /// It holds the work with this name, whose discard is waiting or running.
     Reverting(String),
     /// It holds the work with this name, whose discard has failed.
@@ -147,6 +147,8 @@ pub(crate) enum Step {
     Merge(Destination, MergeCost),
     /// With the branch to take.
     Take(Destination, String),
+    /// With the base whose merged branch must be checked.
+    Verify(String),
     /// With the name of other work, which is being taken out of the merged branch.
     AwaitRevert(String),
     /// The same if that has failed.
@@ -168,8 +170,6 @@ pub(crate) enum MergeCost {
     Recheck,
     /// It withdraws a discard that has failed.
     Keep,
-    /// It brings the merged branch up to date.
-    Rebuild,
     /// Earlier repairs have failed, and it may pay for more.
     MoreRepairs,
     /// It fails, unless the user has resolved the conflict. No agent can.
@@ -310,7 +310,7 @@ pub(crate) fn step_for_merged(
 ) -> Step {
     match hindrance {
         None => Step::Take(destination.clone(), branch.into()),
-        Some(Hindrance::Misfit) => Step::Merge(destination.clone(), MergeCost::Rebuild),
+        Some(Hindrance::CheckDue) => Step::Verify(destination.branch.clone()),
         Some(Hindrance::Reverting(name)) => Step::AwaitRevert(name.clone()),
         Some(Hindrance::RevertFailed(name)) => Step::ExplainRevert(name.clone()),
     }
@@ -336,6 +336,9 @@ impl Step {
             Step::RetryOnNewBase => format!("leasehold retry {task} --update-base"),
             Step::Merge(destination, _) => destination.merge(task),
             Step::Take(destination, branch) => destination.take(branch),
+            Step::Verify(base) => {
+                format!("leasehold diff --merged {} --verify --stat", shell_word(base))
+            }
             Step::AwaitRevert(name) => format!("leasehold wait {}", shell_word(name)),
             Step::ExplainRevert(name) => format!("leasehold why {}", shell_word(name)),
             Step::Discard(None) | Step::Revert(None) => format!("leasehold discard {task}"),
@@ -365,7 +368,7 @@ impl Step {
                 "checks the work again once the base passes, instead of paying for a retry"
             }
             Step::Merge(_, MergeCost::Keep) => "keeps it after all",
-            Step::Merge(_, MergeCost::Rebuild) => "rebuilds the merged branch on its base",
+            Step::Verify(_) => "checks the merged branch with the newest commits, for free",
             Step::Merge(_, MergeCost::MoreRepairs) => {
                 "may pay for more repairs, unless you fix its branch first"
             }
@@ -399,7 +402,11 @@ impl Step {
     pub fn has_condition(&self) -> bool {
         matches!(
             self,
-            Step::RetryOnNewBase | Step::Revert(_) | Step::AwaitRevert(_) | Step::ExplainRevert(_)
+            Step::RetryOnNewBase
+                | Step::Verify(_)
+                | Step::Revert(_)
+                | Step::AwaitRevert(_)
+                | Step::ExplainRevert(_)
         ) || matches!(self, Step::Merge(_, cost) if !matches!(cost, MergeCost::Usual | MergeCost::MayRepair))
     }
 }

@@ -10,7 +10,7 @@
 //! | Why has it not started? | [`order`] |
 //! | Which step is running? | [`phase`] |
 //! | Why was it paid again? | [`payment`] |
-//! | Why does it count as taken? | [`taken`] |
+//! | Why does it count as taken? | [`series`](crate::domain::series) |
 //! | What do scripts get? | [`released`] |
 
 pub(crate) mod advice;
@@ -22,5 +22,4 @@ pub(crate) mod payment;
 pub(crate) mod phase;
 pub(crate) mod released;
 pub(crate) mod state;
-pub(crate) mod taken;
 pub(crate) mod tally;

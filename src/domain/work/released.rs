@@ -33,9 +33,9 @@ pub(crate) fn notification_needs_attention(turn: TurnOutcome, is_committed: bool
 pub(crate) fn result_state(facts: &Facts, is_merging: bool) -> ResultState {
     match facts.location {
         _ if is_merging => ResultState::Merging,
+        Location::BaseBranch => ResultState::Taken,
         _ if facts.is_discarded => ResultState::Discarded,
         Location::NotImported => ResultState::NotImported,
-        Location::BaseBranch => ResultState::Taken,
         Location::MergedBranch => ResultState::Merged,
         // `taken` would let `discard --merged` delete what may be the last branch with these changes.
         Location::GoneBase if facts.is_in_merged_branch => ResultState::Merged,

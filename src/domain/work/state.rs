@@ -121,6 +121,8 @@ pub(crate) struct Decision {
 pub(crate) fn decide(facts: &Facts) -> Decision {
     let (state, reason) = if let Some(unfinished) = facts.unfinished {
         in_progress(unfinished)
+    } else if facts.is_discarded && facts.location == Location::BaseBranch {
+        (WorkState::Taken, WorkReason::InBaseBranch)
     } else if facts.is_discarded {
         (WorkState::Dropped, WorkReason::Discarded)
     } else if is_replaced(facts) {
@@ -232,7 +234,7 @@ pub(crate) fn merge_problem(facts: &Facts) -> Option<WorkReason> {
         // Its merge has passed, yet the merged branch lacks it.
         (_, MergeOutcome::Passed) if has_nothing_to_merge => None,
         (Location::Reverted, MergeOutcome::Passed) => Some(WorkReason::Reverted),
-        (Location::SetAside, MergeOutcome::Passed) => Some(WorkReason::SetAside),
+        (Location::SetAside, _) => Some(WorkReason::SetAside),
         (Location::OwnBranch, MergeOutcome::Passed) if !facts.has_conflict => {
             Some(WorkReason::ChangedSinceMerge)
         }

@@ -43,7 +43,7 @@ pub struct Verified {
     pub transitions: usize,
     /// The number of notifications.
     pub notifications: usize,
-    /// Each fault with the id of its task. For a missing trigger, the id is the trigger's name.
+    /// Each fault with the id of its task. For a missing trigger, the id is the trigger's name, and likewise for a merged branch.
     pub faults: Vec<(String, Fault)>,
 }
 

@@ -144,6 +144,7 @@ pub(crate) struct StoredResult {
     pub merge_ids: Vec<String>,
     pub last_merge: Option<Run>,
     pub is_discarded: bool,
+    pub discarded_at: Option<f64>,
     /// Whether it was to be merged, but needs attention.
     pub is_held_back: bool,
 }
@@ -195,6 +196,7 @@ pub(crate) fn stored_results(
                     merge_ids: links.after(&task.id).cloned().collect(),
                     last_merge: tasks.get(last).filter(|_| links.is_step(last)).cloned(),
                     is_discarded: link.is_some_and(|link| link.discarded_at.is_some()),
+                    discarded_at: link.and_then(|link| link.discarded_at),
                     is_held_back: links.is_held_back(&tree.task_id),
                     tree: tree.clone(),
                     task: task.clone(),
@@ -318,7 +320,7 @@ pub(crate) struct Sequel {
     pub next: Option<(ReasonCode, Submit)>,
     /// The new tip of the merged branch, and the ids of the tasks that it holds.
     pub merged: Option<(String, Vec<String>)>,
-    /// The stacked task that it has merged. Workers keep the branch current while it offers that.
+    /// The task that it has merged. Through it, workers find the branch, and keep it current.
     pub watched: Option<String>,
     pub discard: Option<Discard>,
     /// Whether the task gets no merge, because it needs attention.
@@ -342,16 +344,22 @@ impl Sequel {
     ) -> QueryResult<()> {
         use schedule_runs::dsl as runs;
         if let Some((tip, ids)) = &self.merged {
-            for id in ids {
-                add_row(conn, id)?;
-                diesel::update(dsl::leasehold_results.find(id))
-                    .set(dsl::merged_tip.eq(tip))
-                    .execute(conn)?;
+            for chunk in ids.chunks(CHUNK) {
+                let rows = || dsl::leasehold_results.filter(dsl::task_id.eq_any(chunk));
+                let known: Vec<String> = rows().select(dsl::task_id).load(conn)?;
+                chunk
+                    .iter()
+                    .filter(|id| !known.contains(id))
+                    .try_for_each(|id| add_row(conn, id))?;
+                // A discard may have come between a request and its merge.
+                let row = (dsl::merged_tip.eq(tip), dsl::discarded_at.eq(None::<f64>));
+                diesel::update(rows()).set(row).execute(conn)?;
             }
         }
         if let Some(id) = &self.watched {
-            let unexamined = (dsl::examined_tips.eq(""), dsl::rebuilt_on.eq(None::<String>));
-            diesel::update(dsl::leasehold_results.find(id)).set(unexamined).execute(conn)?;
+            diesel::update(dsl::leasehold_results.find(id))
+                .set(dsl::examined_tips.eq(""))
+                .execute(conn)?;
         }
         if self.is_held_back {
             add_row(conn, task_id)?;

@@ -175,6 +175,8 @@ pub(crate) struct PendingMerge {
     /// The limit of its merged branch.
     pub limit: String,
     pub is_rebuild: bool,
+    /// Absent for a repair, and for a merge that is yet to be stored.
+    pub request: Option<MergeRequest>,
 }
 
 /// Lists the merges that are running or can start: they are not paused or behind earlier work, and their branch is not checked out.
@@ -197,8 +199,9 @@ pub(crate) fn pending_merges() -> impl Query<Output = Vec<PendingMerge>> {
         let pending = |(task_id, limit, needs, args): (_, Option<String>, Option<JsonText>, _)| {
             let limit = limit.filter(|limit| !closed.contains(limit))?;
             let needs = needs.as_ref().map(|it| &*it.0);
-            let is_rebuild = request_in(&args).is_some_and(|request| request.is_rebuild);
-            let merge = PendingMerge { task_id, limit, is_rebuild };
+            let request = request_in(&args).filter(|request| !request.task.is_empty());
+            let is_rebuild = request.as_ref().is_some_and(|request| request.is_rebuild);
+            let merge = PendingMerge { task_id, limit, is_rebuild, request };
             (!is_paused(needs) && !is_behind(needs)).then_some(merge)
         };
         Ok(rows.into_iter().filter_map(pending).collect())
@@ -218,6 +221,7 @@ pub(crate) fn merges_before(
             task_id,
             limit,
             is_rebuild: false,
+            request: None,
         }));
         if pending.is_empty() {
             return Ok(HashMap::new());
@@ -243,19 +247,17 @@ fn merge_limits(conn: &mut AnyConn, task_ids: Vec<String>) -> QueryResult<Vec<(S
     Ok(limits)
 }
 
-/// A stacked result that was in its merged branch when a worker last looked.
+/// A result through which workers find a merged branch that they keep current.
 #[derive(Debug, Clone, Queryable)]
 pub(crate) struct Watched {
     pub task_id: String,
     /// What git said of the branch and its base then. Empty after a merge.
     pub examined_tips: Option<String>,
-    /// The commit of the base for which a rebuild was last queued.
-    pub rebuilt_on: Option<String>,
 }
 
 pub(crate) fn watched_results() -> impl Query<Output = Vec<Watched>> {
-    query("read the stacked results in merged branches", |conn| {
-        let columns = (results::task_id, results::examined_tips, results::rebuilt_on);
+    query("read the watched results", |conn| {
+        let columns = (results::task_id, results::examined_tips);
         results::table.select(columns).filter(WATCHED).load(conn)
     })
 }
@@ -266,11 +268,10 @@ pub(crate) struct Examine {
     /// The limit of the branch.
     pub limit: String,
     pub tips: String,
-    /// The results that it still offers, and those that it no longer does.
+    /// The results that are still watched, and those that no longer are.
     pub offered: Vec<String>,
     pub gone: Vec<String>,
-    /// The rebuild that it needs, with the commit of its base.
-    pub rebuild: Option<(Submit, String)>,
+    pub rebuild: Option<Submit>,
 }
 
 impl Operation for Examine {
@@ -285,13 +286,12 @@ impl Operation for Examine {
         }
         let gone = results::table.filter(results::task_id.eq_any(&self.gone));
         diesel::update(gone).set(results::examined_tips.eq(None::<String>)).execute(conn)?;
-        let offered = || results::table.filter(results::task_id.eq_any(&self.offered));
-        let unexamined = offered().filter(results::examined_tips.ne(&self.tips));
+        let offered = results::table.filter(results::task_id.eq_any(&self.offered));
+        let unexamined = offered.filter(results::examined_tips.ne(&self.tips));
         let changed =
             diesel::update(unexamined).set(results::examined_tips.eq(&self.tips)).execute(conn)?;
         // Otherwise another worker has come first.
-        if let Some((submit, base)) = self.rebuild.as_ref().filter(|_| changed > 0) {
-            diesel::update(offered()).set(results::rebuilt_on.eq(base)).execute(conn)?;
+        if let Some(submit) = self.rebuild.as_ref().filter(|_| changed > 0) {
             submit.run(conn)?;
             wait_again(conn)?;
         }

@@ -4,9 +4,11 @@ use std::cell::RefCell;
 use std::fs;
 use std::path::Path;
 
-use super::ledger::CHECKED;
+use super::record::record_reference;
 use super::repository::Repository;
+use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::{Candidate, Checked, Verdict};
+use crate::domain::series::Series;
 use crate::worktree::diff::between;
 use crate::worktree::scripts::edited_scripts;
 use crate::worktree::tree::Tree;
@@ -23,6 +25,17 @@ impl Tree {
         Ok(fs::create_dir_all(self.directory())?)
     }
 
+    /// The id of the tree object of a commit.
+    pub(crate) fn files_of(&self, commit: &str) -> Result<String> {
+        let links = self.record.candidate.iter().flat_map(|it| &it.series.branch.links);
+        match links.rev().find(|link| *link.commit == *commit) {
+            Some(link) => Ok(link.files.clone()),
+            None => {
+                self.repository_git().text(["rev-parse", "--verify", &format!("{commit}^{{tree}}")])
+            }
+        }
+    }
+
     /// Names the scripts of a check that differ between two commits.
     pub(crate) fn edited_scripts(
         &self,
@@ -30,11 +43,12 @@ impl Tree {
         check: &str,
         subdirectory: &str,
     ) -> Result<Option<String>> {
-        let repository = Repository::of(self)?;
-        let changed = between(&repository.git, start, commit, 0)?.files;
+        let changed = between(&self.repository_git(), start, commit, 0)?.files;
         let failure = RefCell::new(None);
         let read = |file: &Path| {
-            repository.texts([start, commit], &file.to_string_lossy()).unwrap_or_else(|error| {
+            let texts = Repository::of(self)
+                .and_then(|it| it.texts([start, commit], &file.to_string_lossy()));
+            texts.unwrap_or_else(|error| {
                 failure.replace(Some(error));
                 Default::default()
             })
@@ -43,31 +57,34 @@ impl Tree {
         failure.into_inner().map_or(Ok(names), Err)
     }
 
-    /// Moves the merged branch to a commit that has passed, if the branch is still where the merge found it.
-    pub(crate) fn advance(&self, candidate: &Candidate, checked: &Checked) -> Result<Verdict> {
-        let checked = checked.text();
-        let Candidate { request, commit, old, .. } = candidate;
+    /// Stores the series of a candidate and moves the merged branch, if both are still as the merge found them. `checked` is absent if
+    /// the checks are still due.
+    pub(crate) fn advance(
+        &self,
+        candidate: &Candidate,
+        checked: Option<Checked>,
+    ) -> Result<Verdict> {
+        let Candidate { request, erased, .. } = candidate;
         let _repository = self.lock_repository();
         let (repository, name) = (Repository::of(self)?, request.merged_branch());
-        if let Some(verdict) = repository.hindrance(candidate) {
-            return Ok(verdict);
+        if let Some(why) = repository.checked_out(&name) {
+            return Ok(Verdict::CheckedOut(why));
         }
-        if let Some(erased) = &candidate.erased
-            && repository.is_published(erased)?
+        if repository.branches.get(&name).map(|branch| &*branch.tip) != candidate.old.as_deref()
+            || repository.records.get(&record_reference(&request.base_branch))
+                != candidate.record.as_ref()
+        {
+            return Ok(Verdict::Moved(format!("{name} has changed during the check")));
+        }
+        if let Some(erased) = erased
+            && !repository.unpublished(erased)?.contains(erased)
         {
             return Ok(Verdict::Moved(format!("{name} was pushed or taken during the check")));
         }
-        // The reflog gets no entry for a branch that stays.
-        let commit = match old.as_ref() == Some(commit) {
-            true => repository.commit(
-                &repository.files_of(commit)?,
-                &[commit],
-                &format!("Check {name}"),
-            )?,
-            false => commit.clone(),
-        };
-        repository.move_merged(candidate, Some(&commit), &checked)?;
-        let action = if candidate.erased.is_some() {
+        let words = checked.as_ref().unwrap_or(&Checked::Nothing).text();
+        let series = Series { checked, ..candidate.series.clone() };
+        repository.store(&request.base_branch, &series, SystemClock.now())?;
+        let action = if erased.is_some() {
             "removed from"
         } else if request.is_revert {
             "reverted in"
@@ -76,29 +93,7 @@ impl Tree {
         } else {
             "merged into"
         };
-        Ok(Verdict::Done(format!("{action} {name}; {checked}")))
-    }
-
-    /// Sets the merged branch aside, and replaces it by a commit that has passed. Without one, the branch is deleted.
-    pub(crate) fn start_afresh(
-        &self,
-        candidate: &Candidate,
-        commit: Option<&str>,
-        checked: &Checked,
-        now: f64,
-    ) -> Result<Verdict> {
-        let _repository = self.lock_repository();
-        let (repository, Candidate { request, old, .. }) = (Repository::of(self)?, candidate);
-        if let Some(verdict) = repository.hindrance(candidate) {
-            return Ok(verdict);
-        }
-        let kept =
-            repository.keep_aside(&request.base_branch, old.as_deref().unwrap_or_default(), now)?;
-        repository.move_merged(candidate, commit, &checked.text())?;
-        Ok(Verdict::Moved(format!(
-            "{} has started afresh; the old one is {kept}",
-            request.merged_branch()
-        )))
+        Ok(Verdict::Done(format!("{action} {name}; {words}")))
     }
 
     /// Leaves the worker the result of a merge.
@@ -107,33 +102,5 @@ impl Tree {
             candidate.verdict = Some(verdict);
         }
         self.save()
-    }
-}
-
-impl Repository {
-    /// Why the merged branch must not move now.
-    fn hindrance(&self, candidate: &Candidate) -> Option<Verdict> {
-        let name = candidate.request.merged_branch();
-        let has_moved =
-            self.branches.get(&name).map(|branch| &*branch.tip) != candidate.old.as_deref();
-        let moved = has_moved.then(|| Verdict::Moved(format!("{name} has moved during the check")));
-        self.checked_out(&name).map(Verdict::CheckedOut).or(moved)
-    }
-
-    fn move_merged(
-        &self,
-        candidate: &Candidate,
-        commit: Option<&str>,
-        checked: &str,
-    ) -> Result<()> {
-        let reference = format!("refs/heads/{}", candidate.request.merged_branch());
-        // A git that was killed leaves this file.
-        let _ = fs::remove_file(self.common_dir.join(format!("{reference}.lock")));
-        let update =
-            ["update-ref", "--no-deref", "--create-reflog", "-m", &format!("{CHECKED}{checked}")];
-        let change = commit.map_or(["-d", &reference], |commit| [&reference, commit]);
-        self.git
-            .run([&update[..], &change, &[candidate.old.as_deref().unwrap_or("")]].concat())
-            .map(drop)
     }
 }

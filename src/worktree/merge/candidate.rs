@@ -1,243 +1,396 @@
-//! Builds the commit that a merge proposes for the merged branch.
+//! Turns a request into an edit of the series, and derives the commit that it proposes for the merged branch.
 
 use indexmap::IndexSet;
 
-use super::evidence::Discarded;
-use super::ledger::{BASE, Entry, REVERT, Target, UNCHECKED, entries_in, trailer};
-use super::locating::in_files;
-use super::repository::{Merged, Repository};
-use crate::domain::merge::{Candidate, Checked, MergeRequest, Neighbours, Verdict, Work};
-use crate::domain::options::TaskOptions;
+use super::locating::{conflict_in_words, in_files};
+use super::pending::{Foundation, Pending};
+use super::record::Target;
+use super::repository::Repository;
+use super::trailers::RESOLVES;
+use crate::clock::{Clock, SystemClock};
+use crate::domain::merge::{Candidate, MergeRequest, Verdict, Work};
+use crate::domain::series::{
+    Hold, Series, Step, StepId, Uptake, Version, Wish, derive, latest_versions,
+};
 use crate::domain::title::{TASK_TRAILER, TRAILER, commit_message};
-use crate::domain::work::ids::CommitId;
-use crate::domain::work::taken::Uptake;
-use crate::worktree::Result;
+use crate::domain::words::short_id;
+use crate::domain::work::ids::{CommitId, WorkId};
 use crate::worktree::diff::fork_point;
+use crate::worktree::{Result, listed};
 
-/// A task that the work builds on, through `--base-task`.
-#[derive(Debug, Clone)]
-pub(crate) struct Foundation {
-    pub work: Work,
-    pub is_discarded: bool,
-    pub needs_attention: bool,
-}
-
-/// Work that is applied to a commit.
-pub(super) struct Combined {
-    pub merged: Merged,
-    /// Whether its commits may join the history. Otherwise they would bring back what the user has dropped.
-    has_history: bool,
-    /// The foundations that come with it.
-    brought: Vec<Foundation>,
+/// One request, while it edits the series.
+struct Edit<'a> {
+    repository: &'a Repository,
+    /// Its series has followed the base, and then gets the edit.
+    target: Target,
+    request: &'a MergeRequest,
+    now: f64,
 }
 
 impl Repository {
-    /// `foundations` has the nearest first. With `is_idle`, commits after the task's own are the user's and count too.
+    /// `foundations` has the nearest first. `companions` wait for the same kind of request, and are discarded or restored in the
+    /// same edit, since results may need each other.
     pub(crate) fn candidate(
         &self,
         request: MergeRequest,
-        work: &Work,
+        mut work: Work,
         foundations: &[Foundation],
-        is_idle: bool,
-        options: &TaskOptions,
-        neighbours: &Neighbours,
+        companions: &[Work],
+        squashes: bool,
     ) -> Result<Candidate> {
-        let mut target = self.target(&request.base_branch)?;
-        let name = request.merged_branch();
-        let checked = self.checked(&target)?;
-        let is_doubtful = matches!(checked, Some(Checked::Doubted(_)));
-        let is_requested = request.accepted.is_some();
-        let mut candidate = Candidate {
-            commit: target.base.to_string(),
-            old: self.branches.get(&name).map(|branch| branch.tip.to_string()),
-            base: target.base.to_string(),
-            work: if is_requested && is_idle { self.extended(work)? } else { work.clone() },
-            held_before: target.task_ids(),
-            accepts_doubts: is_requested || is_doubtful || request.is_rebuild,
+        let found = self.target(&request.base_branch)?;
+        let mut edit = Edit {
+            repository: self,
+            target: found.clone(),
+            request: &request,
+            now: SystemClock.now(),
+        };
+        let mut start = found.base.clone();
+        let verdict = if let Some((why, advice)) = self.objection(&request.base_branch)? {
+            Some(Verdict::Refused(format!("{why}; {advice}")))
+        } else {
+            if request.is_rebuild {
+                edit.target.series.retry_held();
+            }
+            start = edit.derive()?;
+            if request.is_rebuild {
+                None
+            } else if request.is_revert {
+                edit.discard(&work, companions)?
+            } else {
+                edit.add(&mut work, foundations, companions, squashes)?
+            }
+        };
+        let Edit { target, .. } = edit;
+        let advice =
+            if request.is_revert { way_through(&found.series, &work, None) } else { String::new() };
+        let candidate = Candidate {
             request,
+            work,
+            start: start.to_string(),
+            advice,
+            verdict,
             ..Candidate::default()
         };
-        candidate.work.description.subject = self.subject_of(work)?;
-        let verdict = match self.objection(&target.base_branch) {
-            Some((why, advice)) => Some(Verdict::Refused(format!("{why}; {advice}"))),
-            None if candidate.request.is_revert => {
-                self.take_out(&mut candidate, &mut target, neighbours)?
-            }
-            None if candidate.request.is_rebuild => self.rebuild(&mut candidate, &mut target)?,
-            None => self.put_in(&mut candidate, &mut target, foundations, options)?,
-        };
-        let is_unchanged = target.tip.as_deref() == Some(&candidate.commit);
-        let state = if candidate.request.is_rebuild { "rebuilt" } else { "already in" };
-        let done =
-            checked.filter(|_| is_unchanged).map(|it| format!("{state} {name}; {}", it.text()));
-        candidate.verdict = verdict
-            .or(done.map(Verdict::Done))
-            .or_else(|| self.checked_out(&name).map(Verdict::CheckedOut));
-        if candidate.verdict.is_none() || is_unchanged {
-            candidate.held = target.task_ids();
-            candidate.held.extend(candidate.is_stale.then(|| work.task_id.to_string()));
-            let unchecked = target.entries.iter().filter(|entry| entry.is_unchecked);
-            candidate.unchecked = unchecked.map(|entry| entry.work.task_id.to_string()).collect();
+        self.propose(candidate, &found, target.series)
+    }
+
+    /// Completes a candidate with the series that it proposes in place of that of `found`.
+    pub(super) fn propose(
+        &self,
+        mut candidate: Candidate,
+        found: &Target,
+        mut series: Series,
+    ) -> Result<Candidate> {
+        let name = candidate.request.merged_branch();
+        let offered = latest_versions(series.offered());
+        candidate.held = offered.iter().map(|it| it.task.to_string()).collect();
+        let unchecked = offered.iter().filter(|it| it.is_unchecked);
+        candidate.unchecked = unchecked.map(|it| it.task.to_string()).collect();
+        candidate.held_before = found.task_ids();
+        candidate.commit = series.tip.as_ref().unwrap_or(&found.base).to_string();
+        candidate.base = found.base.to_string();
+        candidate.old = found.tip.as_ref().map(ToString::to_string);
+        candidate.record.clone_from(&found.record);
+        candidate.accepts_doubts = candidate.request.accepted.is_some()
+            || candidate.request.is_rebuild
+            || found.series.checked.as_ref().is_some_and(|it| it.is_doubted());
+        if series.tip != found.tip || candidate.held != candidate.held_before {
+            series.checked = None;
         }
+
+        if candidate.verdict.is_none() {
+            let is_new = |step: &Step| {
+                found.series.step(step.id).is_none_or(|old| old.placed != step.placed)
+            };
+            let fault = self.fault_in(&series, is_new)?;
+            let state = if candidate.request.is_rebuild { "rebuilt" } else { "already in" };
+            candidate.verdict = match (fault, &series.checked) {
+                (Some(fault), _) => {
+                    Some(Verdict::Refused(format!("{name} stays as it is: {fault}")))
+                }
+                (_, Some(checked)) if series == found.series && found.record.is_some() => {
+                    Some(Verdict::Done(format!("{state} {name}; {}", checked.text())))
+                }
+                _ => self.checked_out(&name).map(Verdict::CheckedOut),
+            };
+        }
+        let dropped = found.offer.links.iter().find(|link| !series.branch.links.contains(link));
+        if let Some(link) = dropped.filter(|_| candidate.request.is_revert)
+            && self.unpublished(&link.commit)?.contains(&*link.commit)
+        {
+            candidate.erased = Some(link.commit.to_string());
+        }
+        series.succeed(&found.offer, SystemClock.now());
+        candidate.series = series;
         Ok(candidate)
     }
+}
 
-    /// Takes in the base's new commits, and no work.
-    fn rebuild(&self, candidate: &mut Candidate, target: &mut Target) -> Result<Option<Verdict>> {
-        if target.tip.is_none() {
-            let name = candidate.request.merged_branch();
-            return Ok(Some(Verdict::Done(format!("{name} has no work left"))));
-        }
-        match self.with_base(target)? {
-            Some(commit) => {
-                candidate.start.clone_from(&commit);
-                candidate.commit = commit;
-            }
-            None => candidate.is_stale = true,
-        }
-        Ok(None)
+impl Edit<'_> {
+    fn derive(&mut self) -> Result<CommitId> {
+        derive(&mut self.target.series, &self.target.base, self.repository, self.now)
     }
 
-    fn put_in(
-        &self,
-        candidate: &mut Candidate,
-        target: &mut Target,
-        foundations: &[Foundation],
-        options: &TaskOptions,
-    ) -> Result<Option<Verdict>> {
-        if candidate.request.is_restored {
-            candidate.work.head = self.restore(&candidate.work)?;
+    /// The steps that conflict now, and did not in `before`.
+    fn newly_held(&self, before: &Series) -> Vec<Step> {
+        let was_held = |step: &&Step| before.step(step.id).is_some_and(|old| old.hold().is_some());
+        self.target.series.held().filter(|step| !was_held(step)).cloned().collect()
+    }
+
+    fn discard(&mut self, work: &Work, companions: &[Work]) -> Result<Option<Verdict>> {
+        let before = self.target.series.clone();
+        let steps = before.steps_of(&work.tree_id);
+        if !steps.is_empty() && steps.iter().all(|step| step.is_taken()) {
+            let base = &self.target.base_branch;
+            return Ok(Some(Verdict::Refused(format!("{base} has it by now; revert it there"))));
         }
-        let refused = |why| Ok(Some(Verdict::Refused(why)));
-        let head = &candidate.work.head;
-        if !self.has(head)? {
-            return refused(format!("the repository no longer has its commit {head:.10}"));
-        }
-        candidate.work = self.remainder(target, &candidate.work)?;
-        let Candidate { request, work, .. } = &*candidate;
-        let discarded = if request.is_restored { Discarded::Yes } else { Discarded::No };
-        if self.uptake_after(target, work, discarded)? == Uptake::Taken {
-            return Ok(Some(Verdict::Done(format!("already in {}", target.base_branch))));
-        }
-        let rest = self.rest(target, work)?.filter(|it| it.is_clean && foundations.is_empty());
-        let Some(start) = self.with_base(target)? else {
-            candidate.is_stale = true;
-            return Ok(None);
-        };
-        if target.held(&work.tree_id).is_some_and(|held| held.head == work.head) {
-            (candidate.start, candidate.commit) = (start.clone(), start);
-            return Ok(None);
-        }
-        let Combined { merged, has_history, brought } = match rest {
-            // Apply only the rest. The part that is already in the base could conflict with later results.
-            Some(rest) => Combined {
-                merged: self.merge(Some(&target.base), [&start, &rest.files])?,
-                has_history: false,
-                brought: Vec::new(),
-            },
-            None => self.combine(target, &start, work, foundations, false)?,
-        };
-        let discarded = brought.iter().find(|it| it.is_discarded).map(|it| (it, "was discarded"));
-        let doubtful = brought.iter().find(|it| it.needs_attention).map(|it| (it, "has a warning"));
-        if let Some((Foundation { work: Work { name, .. }, .. }, why)) = discarded.or(doubtful) {
-            return refused(format!("it builds on {name}, which {why}; merge that first"));
-        }
-        // It may have started from work that is discarded now. Conflict markers would bring those lines back.
-        let merged = if options.stack { self.resolve_removals(merged)? } else { merged };
-        if !merged.is_clean {
-            let words = self.conflict_in_words(target, work, &merged.conflicts())?;
-            return Ok(Some(Verdict::Conflict(words)));
-        }
-        let markers = self.new_markers(&start, &merged.files)?;
-        if !markers.is_empty() {
-            return Ok(Some(Verdict::Conflict(format!(
-                "has conflict markers{}",
-                in_files(&markers)
+        if steps.iter().all(|step| step.is_taken() || step.wish == Wish::Discarded) {
+            return Ok(Some(Verdict::Done(format!(
+                "already out of {}",
+                self.request.merged_branch()
             ))));
         }
-        let has_parent = has_history
-            && !options.squash
-            && request.repairs == 0
-            && !self.has_edited_merge(&start, &work.head)?;
-        let (mut commit, mut works) = (start.clone(), Vec::new());
-        for Foundation { mut work, .. } in brought.into_iter().rev() {
-            work.description.subject = self.subject_of(&work)?;
-            let part = self.merge(Some(&work.base), [&commit, &work.head])?;
-            works.push(work);
-            // One that conflicts by itself shares the next commit.
-            if part.is_clean && works.len() == 1 {
-                commit = self.commit_result(
-                    target,
-                    &commit,
-                    &part.files,
-                    std::mem::take(&mut works),
-                    has_parent,
-                    false,
-                )?;
-            }
+
+        let works = Vec::from_iter(companions.iter().chain([work]).map(|it| it.tree_id.clone()));
+        if let Err(joined) = self.target.series.discard(&works, self.now) {
+            let advice = way_through(&before, work, Some(&joined));
+            return Ok(Some(Verdict::Refused(format!(
+                "one repair has joined it with other work; {advice}"
+            ))));
         }
-        works.push(work.clone());
-        let commit = self.commit_result(
-            target,
-            &commit,
-            &merged.files,
-            works,
-            has_parent,
-            request.has_new_check,
-        )?;
-        (candidate.start, candidate.commit) = (start, commit);
-        Ok(None)
+        self.derive()?;
+        let blocked = self.newly_held(&before);
+        let Some(Hold::Conflict(files)) = blocked.first().and_then(Step::hold) else {
+            return Ok(None);
+        };
+        let later =
+            Vec::from_iter(blocked.iter().flat_map(|it| &it.results).map(|it| it.work.clone()));
+        let advice = way_through(&before, work, Some(&later));
+        Ok(Some(Verdict::Refused(format!(
+            "later work needs its lines{}; {advice}",
+            in_files(files)
+        ))))
     }
 
-    /// Commits a result on `onto`. Returns the commit.
-    fn commit_result(
-        &self,
-        target: &mut Target,
-        onto: &str,
-        files: &str,
-        works: Vec<Work>,
-        has_parent: bool,
-        is_unchecked: bool,
-    ) -> Result<String> {
-        let Some(work @ Work { description, task_id, .. }) = works.last() else {
-            return Ok(onto.into());
+    fn add(
+        &mut self,
+        work: &mut Work,
+        foundations: &[Foundation],
+        companions: &[Work],
+        squashes: bool,
+    ) -> Result<Option<Verdict>> {
+        let repository = self.repository;
+        if self.request.is_restored
+            || self.request.accepted.is_some() && repository.branch_of(work)?.is_none()
+        {
+            work.head = repository.restore(work)?;
+        }
+        if !repository.has(&work.head)? {
+            let why = format!("the repository no longer has its commit {:.10}", work.head);
+            return Ok(Some(Verdict::Refused(why)));
+        }
+        if matches!(repository.uptake(&self.target, work)?, Uptake::Taken(..)) {
+            return Ok(Some(Verdict::Done(format!("already in {}", self.target.base_branch))));
+        }
+        let missing = repository.missing_foundations(&self.target, work, foundations)?;
+        let discarded = missing.iter().find(|it| it.is_discarded).map(|it| (it, "was discarded"));
+        let doubtful = missing.iter().find(|it| it.needs_attention).map(|it| (it, "has a warning"));
+        if let Some((Foundation { work: Work { name, .. }, .. }, why)) = discarded.or(doubtful) {
+            return Ok(Some(Verdict::Refused(format!(
+                "it builds on {name}, which {why}; merge that first"
+            ))));
+        }
+
+        let before = self.target.clone();
+        let mut offered = Vec::new();
+        // The repair of the work has moved its base, and so its own change has those of its base tasks too.
+        let mut joined = Vec::new();
+        for Foundation { work: part, .. } in &missing {
+            if repository.is_ancestor(&part.head, &work.base)? {
+                offered.extend(self.offer(part, Vec::new(), squashes)?);
+            } else {
+                joined.push(Version::from(part));
+            }
+        }
+        offered.extend(self.offer(work, joined, squashes)?);
+        let was_discarded = |work: &Work| {
+            let last = before.series.steps_of(&work.tree_id).pop();
+            last.is_some_and(|step| {
+                step.wish == Wish::Discarded
+                    && step.version_of(&work.tree_id).is_some_and(|it| it.head == work.head)
+            })
         };
-        let trailers: String = works.iter().map(trailer).collect();
-        let credits = if has_parent { String::new() } else { self.credits(&works)? };
-        let trailers = format!(
-            "{credits}{TASK_TRAILER}{task_id}\n{trailers}{BASE}{}\n{}",
-            target.base,
-            if is_unchecked { UNCHECKED } else { "" }
-        );
-        let subject = description.subject.as_ref().unwrap_or(&description.title);
-        let parents = [onto, &*work.head];
-        let message = commit_message(subject, &description.answer, &trailers);
-        let commit = self.commit(files, &parents[..=usize::from(has_parent)], &message)?;
-        let change = [onto.to_owned(), commit.clone()];
-        target.entries.extend(
-            works.into_iter().map(|work| Entry { change: change.clone(), ..Entry::of(work) }),
-        );
-        Ok(commit)
+        let alone = self.target.series.clone();
+        for companion in companions.iter().filter(|it| was_discarded(work) && was_discarded(it)) {
+            let ids =
+                Vec::from_iter(before.series.steps_of(&companion.tree_id).iter().map(|it| it.id));
+            self.target.series.restore(&ids);
+        }
+        if self.request.has_new_check {
+            let versions = self.target.series.steps.iter_mut().flat_map(|step| &mut step.results);
+            versions.filter(|it| it.task == work.task_id).for_each(|it| it.is_unchecked = true);
+        }
+
+        // Restored steps return to their places. If later work has taken those, they come last.
+        let mut at_end = alone.clone();
+        at_end.move_to_end(&offered);
+        let mut tries = vec![self.target.series.clone(), alone, at_end];
+        tries.dedup_by(|a, b| {
+            a.steps
+                .iter()
+                .map(|it| (it.id, &it.wish))
+                .eq(b.steps.iter().map(|it| (it.id, &it.wish)))
+        });
+        let mut conflicts = None;
+        for series in tries {
+            self.target.series = series;
+            self.derive()?;
+            let mut held = self.newly_held(&before.series);
+            held.extend(self.target.series.held().filter(|it| offered.contains(&it.id)).cloned());
+            conflicts = held.first().and_then(Step::hold).cloned();
+            if conflicts.is_none() {
+                break;
+            }
+        }
+        if let Some(Hold::Conflict(files)) = &conflicts {
+            let words = conflict_in_words(repository, &before, work, files)?;
+            let is_free = self.request.accepted.is_none() && self.request.repairs == 0;
+            return Ok(Some(if is_free && self.is_due_to_base(&before, work, files)? {
+                Verdict::Refused(words)
+            } else {
+                Verdict::Conflict(words)
+            }));
+        }
+
+        let series = &mut self.target.series;
+        let was_out = before
+            .series
+            .steps_of(&work.tree_id)
+            .iter()
+            .any(|it| !it.is_offered() && !it.is_taken());
+        series.is_retry_due |= was_out && series.held().next().is_some();
+        let [start, tip] = [&before.series, &*series].map(|it| it.tip.as_ref().unwrap_or(&it.base));
+        let markers = repository.new_markers(start, tip)?;
+        let why = format!("has conflict markers{}", in_files(&markers));
+        Ok((!markers.is_empty()).then_some(Verdict::Conflict(why)))
+    }
+
+    /// Whether the work conflicts with new commits of the base, or lacks work that those have pushed out. No agent is paid for that
+    /// unless the user asks.
+    fn is_due_to_base(
+        &self,
+        before: &Target,
+        work: &Work,
+        files: &std::collections::BTreeSet<String>,
+    ) -> Result<bool> {
+        let repository = self.repository;
+        for step in before.series.held() {
+            if !repository.changed(&step.from, &step.commit, &[])?.is_disjoint(files) {
+                return Ok(true);
+            }
+        }
+        let fork = fork_point(&repository.git, &before.base, &work.head)?;
+        Ok(repository.changers(before, work, files)?.is_empty()
+            && !repository.changed(&fork, &before.base, &[])?.is_disjoint(files))
+    }
+
+    /// Edits the series so that it offers this version. Returns the steps that it has restored or added.
+    fn offer(&mut self, work: &Work, joined: Vec<Version>, squashes: bool) -> Result<Vec<StepId>> {
+        let repository = self.repository;
+        let Pending { restored, replaced, again, own, .. } =
+            repository.pending(&self.target, work)?;
+        let Target { series, base, .. } = &mut self.target;
+        series.set_wish(&replaced, &Wish::Replaced, self.now);
+        series.restore(&restored);
+        let mut ids = restored;
+        if again.is_empty() && own.is_none() {
+            return Ok(ids);
+        }
+
+        let results = Vec::from_iter([Version::from(work)].into_iter().chain(joined));
+        let squashed = repository.message_of(work, &repository.credits(work)?)?;
+        if !again.is_empty() {
+            // Only the rest is offered. The part that the base has could conflict with later results.
+            let rest = repository.apply_all(base, &again)?;
+            let changes = if rest.is_clean {
+                vec![(base.clone(), rest.files)]
+            } else {
+                let whole =
+                    again.into_iter().map(|[from, to]| Ok((from, repository.files_of(&to)?)));
+                whole.collect::<Result<_>>()?
+            };
+            for (from, files) in changes {
+                ids.push(series.add(repository.new_step(
+                    results.clone(),
+                    &from,
+                    &files,
+                    &squashed,
+                )?));
+            }
+        }
+        let Some([from, head]) = own else { return Ok(ids) };
+        let files = repository.files_of(&head)?;
+        // A resolution would otherwise exist only in a merge commit, which a rebase drops.
+        let step = if !squashes
+            && self.request.repairs == 0
+            && from != head
+            && repository.is_ancestor(&from, &head)?
+            && !repository.has_edited_merge(&from, &head)?
+        {
+            repository.step_with(
+                results,
+                &[&from, &head],
+                &files,
+                &repository.message_of(work, "")?,
+            )?
+        } else {
+            repository.new_step(results, &from, &files, &squashed)?
+        };
+        let members = repository.resolved_by(series, work, base)?;
+        if members.is_empty() {
+            ids.push(series.add(step));
+        } else {
+            ids.extend(repository.split(series, step, &members, &squashed, self.now)?);
+        }
+        Ok(ids)
+    }
+}
+
+impl Repository {
+    /// The steps of other work whose conflicts a repair of this work has resolved too.
+    fn resolved_by(&self, series: &Series, work: &Work, base: &str) -> Result<Vec<StepId>> {
+        if work.earlier.is_empty() {
+            return Ok(Vec::new());
+        }
+        let grep = format!("--grep={RESOLVES}");
+        let log = self.ask(&["log", "--format=%B", &grep, &work.head, "--not", base, "--"])?;
+        let commits = Vec::from_iter(log.lines().filter_map(|line| line.strip_prefix(RESOLVES)));
+        let is_member = |step: &&Step| {
+            step.is_open() && step.wish != Wish::Replaced && commits.contains(&&*step.commit)
+        };
+        Ok(series.steps.iter().filter(is_member).map(|step| step.id).collect())
+    }
+
+    /// The message of a result's commit, up to our own trailers.
+    fn message_of(&self, work: &Work, credits: &str) -> Result<String> {
+        let subject = self.subject_of(work)?;
+        let subject = subject.as_ref().unwrap_or(&work.description.title);
+        Ok(commit_message(subject, &work.description.answer, credits))
     }
 
     /// The sign-offs and the co-authors in the work's own commits, as trailers. A project may reject a commit without them.
-    fn credits(&self, works: &[Work]) -> Result<String> {
-        let format = "--format=%(trailers:key=Signed-off-by,key=Co-authored-by,unfold)";
+    fn credits(&self, work: &Work) -> Result<String> {
+        let bases =
+            IndexSet::<&str>::from_iter(work.earlier.iter().chain([work]).map(|it| &*it.base));
         let mut credits = IndexSet::new();
-        for work in works {
-            let bases = work.earlier.iter().chain([work]).map(|version| &*version.base);
-            let log = [
-                "log",
-                "--first-parent",
-                "--reverse",
-                "--ignore-missing",
-                format,
-                &work.head,
-                "--not",
-            ];
-            let log = self.ask(&Vec::from_iter(log.into_iter().chain(bases).chain(["--"])))?;
-            let lines = log.lines().filter(|line| !line.is_empty() && !line.contains(TRAILER));
-            credits.extend(lines.map(|line| format!("{line}\n")));
+        for commit in self.log(&work.head, &Vec::from_iter(bases))? {
+            let last = commit.message.trim_end().rsplit_once("\n\n").unwrap_or_default().1;
+            let is_credit = |line: &&str| {
+                let key = line.split_once(':').unwrap_or_default().0.to_lowercase();
+                ["signed-off-by", "co-authored-by"].contains(&&*key) && !line.contains(TRAILER)
+            };
+            credits.extend(last.lines().filter(is_credit).map(|line| format!("{line}\n")));
         }
         Ok(credits.into_iter().collect())
     }
@@ -247,166 +400,49 @@ impl Repository {
         if work.description.subject.is_some() {
             return Ok(work.description.subject.clone());
         }
-        let Work { base, head, .. } =
-            work.earlier.iter().find(|it| it.base != it.head).unwrap_or(work);
-        let log =
-            self.unless_gone(&[base, head], self.log(head, [base, base]))?.unwrap_or_default();
-        let is_single = log.split_terminator('\0').count() == 1 && !log.contains(TASK_TRAILER);
-        Ok(log.lines().nth(1).filter(|_| is_single).map(Into::into))
+        let first = work.earlier.iter().find(|it| it.base != it.head).unwrap_or(work);
+        Ok(match &self.log(&first.head, &[&first.base])?[..] {
+            [only] if !only.message.contains(TASK_TRAILER) => {
+                only.message.lines().next().map(Into::into)
+            }
+            _ => None,
+        })
     }
 
-    /// Whether a merge commit that `head` would bring has content of its own. A rebase would drop that.
-    pub(super) fn has_edited_merge(&self, onto: &str, head: &str) -> Result<bool> {
-        for line in
-            self.ask(&["log", "--merges", "--format=%T %P", head, "--not", onto, "--"])?.lines()
-        {
-            let [files, ours, theirs] = Vec::from_iter(line.split(' '))[..] else {
-                return Ok(true);
+    /// Whether a merge commit that `head` would bring has content of its own.
+    fn has_edited_merge(&self, from: &str, head: &str) -> Result<bool> {
+        for commit in self.log(head, &[from])? {
+            let is_edited = match &commit.parents[..] {
+                [] | [_] => false,
+                // git refuses to repeat a merge of unrelated histories.
+                [ours, theirs] if self.merge_base(ours, theirs)?.is_some() => {
+                    let repeated = self.merge(None, [ours, theirs])?;
+                    !repeated.is_clean || repeated.files != commit.files
+                }
+                _ => true,
             };
-            // git refuses to repeat a merge of unrelated histories.
-            if self.merge_base(ours, theirs)?.is_none() {
-                return Ok(true);
-            }
-            let repeated = self.merge(None, [ours, theirs])?;
-            if !repeated.is_clean || repeated.files != files {
+            if is_edited {
                 return Ok(true);
             }
         }
         Ok(false)
     }
+}
 
-    /// The changes that bring back reverted work. If the user has amended the revert, that is the work itself.
-    fn undoing(&self, revert: &str, work: &Work) -> Result<Vec<[String; 2]>> {
-        let before = format!("{revert}^");
-        let message = self.ask(&["log", "-1", "--format=%B", revert, "--"])?;
-        // Undoing such a revert would bring back the other work too.
-        if message.lines().filter(|line| line.starts_with(REVERT)).count() > 1 {
-            let start = &work.earlier.first().unwrap_or(work).base;
-            let entries = entries_in(&self.log(&before, [start, start])?).0.into_iter();
-            let own = entries.filter(|entry| entry.work.tree_id == work.tree_id);
-            return Ok(own.map(|entry| entry.change).collect());
-        }
-        let mut others = self.changed(revert, &before, &[])?;
-        for Work { base, head, .. } in work.earlier.iter().chain([work]) {
-            let own = self.unless_gone(&[base, head], self.changed(base, head, &[]))?;
-            others = &others - &own.unwrap_or_default();
-        }
-        Ok(if others.is_empty() {
-            vec![[revert.into(), before]]
-        } else {
-            vec![[work.base.to_string(), work.head.to_string()]]
-        })
-    }
-
-    /// The changes of earlier versions that a repair has built on, if `onto` has lost them since.
-    fn lost_versions(&self, work: &Work, onto: &str) -> Result<Vec<[String; 2]>> {
-        let mut entries = entries_in(&self.log(&work.base, [onto, onto])?).0;
-        entries.retain(|entry| entry.work.tree_id == work.tree_id);
-        let Some(Entry { work: last, .. }) = entries.last() else { return Ok(Vec::new()) };
-        let trace = self.unless_gone(&[&last.base, &last.head], self.trace(onto, last))?;
-        let is_lost = trace == Some(None);
-        Ok(entries.into_iter().filter(|_| is_lost).map(|entry| entry.change).collect())
-    }
-
-    /// Applies work to `onto`. For its agent, the work is the first side of a conflict.
-    pub(super) fn combine(
-        &self,
-        target: &Target,
-        onto: &str,
-        work: &Work,
-        foundations: &[Foundation],
-        is_for_agent: bool,
-    ) -> Result<Combined> {
-        let git = &self.git;
-        let merge = |base: Option<&str>, onto: &str, change: &str| {
-            self.merge(base, if is_for_agent { [change, onto] } else { [onto, change] })
-        };
-        let (mut from, mut brought) = (work.base.clone(), Vec::new());
-        for foundation in foundations.iter().filter(|it| it.work.branch.is_some()) {
-            // After both were taken out, the work comes back alone.
-            if foundation.is_discarded
-                && self.was_taken_out(target, &foundation.work)?
-                && self.was_taken_out(target, work)?
-            {
-                break;
-            }
-            // It may have got replies and repairs since the work started.
-            let head = fork_point(git, &foundation.work.head, &work.head)?;
-            let base = fork_point(git, &foundation.work.base, &head)?;
-            let part = Work {
-                base: CommitId::new(base),
-                head: CommitId::new(head),
-                ..foundation.work.clone()
-            };
-            let held = target.held(&part.tree_id).map(|it| git.is_ancestor(&part.head, &it.head));
-            if held.transpose()? == Some(true) || self.uptake(target, &part)? == Uptake::Taken {
-                break;
-            }
-            if git.is_ancestor(&from, &part.head)? {
-                from.clone_from(&part.base);
-            }
-            brought.push(Foundation { work: part, ..foundation.clone() });
-        }
-        // git would skip commits that are in the history, although their content was reverted.
-        let revert = self.revert_of(work, onto)?;
-        let mut restored =
-            revert.as_ref().map(|it| self.undoing(it, work)).transpose()?.unwrap_or_default();
-        let mut is_rewritten = false;
-        if let Some(held) = target.held(&work.tree_id) {
-            // After an amend, a merge would keep what the user has removed.
-            is_rewritten = !git.is_ancestor(&held.head, &work.head)?;
-            if git.is_ancestor(&from, &held.head)? {
-                from.clone_from(&held.head);
-            }
-        } else if restored.iter().any(|[_, after]| **after == *work.head) {
-            from.clone_from(&work.head);
-        } else if let Some(earlier) = self.version_in(work, onto)? {
-            if brought.is_empty()
-                && self.is_ancestor_if_present(&from, &earlier.head)?
-                && self.is_ancestor_if_present(&earlier.head, &work.head)?
-                && (revert.is_some() || !self.lacks(onto, &earlier)?)
-            {
-                from = earlier.head;
-            }
-        } else if revert.is_none() && !work.earlier.is_empty() {
-            restored = self.lost_versions(work, onto)?;
-        }
-        // A repair has moved its base, but its history still has the earlier ones.
-        for earlier in work
-            .earlier
-            .iter()
-            .map(|it| &it.base)
-            .filter(|it| foundations.is_empty() && **it != work.base)
-        {
-            is_rewritten |= self.is_ancestor_if_present(earlier, &work.head)?
-                && !git.is_ancestor(earlier, onto)?;
-        }
-
-        let has_history = match git.is_ancestor(&work.head, onto)? {
-            _ if is_rewritten && !git.is_ancestor(onto, &work.head)? => false,
-            true => revert.is_some(),
-            false => {
-                git.is_ancestor(&from, onto)?
-                    // The user has rebased it, or merged `onto` into it.
-                    || !git.is_ancestor(&from, &work.head)?
-                    || git.is_ancestor(onto, &work.head)? && !git.is_ancestor(onto, &from)?
-            }
-        };
-        let (mut onto, mut parts) = (onto.to_owned(), Vec::new());
-        for [before, after] in &restored {
-            let part = merge(Some(before), &onto, after)?;
-            onto = self.commit(&part.files, &[&onto], "Restore")?;
-            parts.push(part);
-        }
-        let mut merged = merge((!has_history).then_some(&*from), &onto, &work.head)?;
-        for part in parts {
-            merged.is_clean &= part.is_clean;
-            merged.stages.extend(part.stages);
-        }
-        Ok(Combined {
-            merged,
-            has_history: has_history && !is_rewritten && restored.is_empty(),
-            brought,
-        })
+/// Says how to discard work together with the results that need it, or else with all later ones.
+fn way_through(series: &Series, work: &Work, needing: Option<&[WorkId]>) -> String {
+    let later = series.offered().skip_while(|step| step.version_of(&work.tree_id).is_none());
+    let mut later = latest_versions(later);
+    later.retain(|it| {
+        it.work != work.tree_id && needing.is_none_or(|works| works.contains(&it.work))
+    });
+    let own = short_id(&work.task_id);
+    let ids = Vec::from_iter(later.iter().map(|it| short_id(&it.task))).join(" ");
+    match listed(later.iter().map(|it| &it.name)) {
+        Some(names) => format!(
+            "discard it together with the later work that needs it; `leasehold discard {own} {ids}` also takes out {names}, \
+             and `leasehold merge TASK` brings one of those back, which may pay for a repair"
+        ),
+        None => "undo the work on the merged branch yourself".into(),
     }
 }

@@ -10,10 +10,11 @@
 
 use std::collections::BTreeSet;
 
-use super::ledger::Target;
-use super::replay::Omitted;
+use super::record::Target;
 use super::repository::Repository;
+use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::Work;
+use crate::domain::series::{Step, derive};
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::News;
@@ -37,17 +38,20 @@ pub(in crate::worktree) struct Newest {
 }
 
 impl Repository {
-    /// The merged branch with the base's new commits. If those conflict, it has the results that a rebuild would keep.
-    fn stacked(&self, target: &mut Target) -> Result<String> {
-        if let Some(commit) = self.with_base(target)? {
-            return Ok(commit);
-        }
-        let keys = self.picked(target)?.iter().map(ToString::to_string).collect();
-        let mut omitted = Omitted { keys, ..Omitted::default() };
-        let last = self.replay(target, &mut omitted)?.pop();
-        target.entries.retain(|entry| !omitted.keys.iter().any(|key| **key == *entry.work.tree_id));
-        Ok(last.map_or_else(|| target.base.to_string(), |last| last.commit))
+    /// Makes the series of `target` follow its base, in memory. Returns the commit that the merged branch would move to.
+    pub(super) fn follow(&self, target: &mut Target) -> Result<String> {
+        Ok(derive(&mut target.series, &target.base, self, SystemClock.now())?.to_string())
     }
+}
+
+/// The own change of a step, as work that a merge must not remove.
+pub(super) fn as_work(step: &Step) -> Option<Work> {
+    Some(Work {
+        name: step.results.first()?.name.clone(),
+        base: step.from.clone(),
+        head: step.commit.clone(),
+        ..Work::default()
+    })
 }
 
 impl Tree {
@@ -62,10 +66,10 @@ impl Tree {
         let mut target = repository.target(&record.base_branch)?;
         let commit = match kind {
             _ if is_in_clone => record.base_tip.clone(),
-            _ if !repository.has_branch(&record.base_branch) => {
+            _ if !repository.branches.contains_key(&record.base_branch) => {
                 repository.git.resolve(&format!("{}^{{commit}}", record.base_branch))?
             }
-            CatchUp::Stack => Some(repository.stacked(&mut target)?),
+            CatchUp::Stack => Some(repository.follow(&mut target)?),
             CatchUp::Base => Some(target.base.to_string()),
         };
         Ok(commit.map(|commit| Newest { kind, target, commit }))
@@ -73,9 +77,15 @@ impl Tree {
 
     /// Moves the tree to the newest code, if its branch has no work.
     pub(in crate::worktree) fn skip_to(&mut self, newest: &Newest) -> Result<()> {
+        let work = self.work();
+        if work.branch.is_none() && work.head == work.base {
+            self.record.begun = None;
+            self.record.base.clone_from(&newest.commit);
+            self.record.head.clone_from(&newest.commit);
+            return Ok(());
+        }
         let _repository = self.lock_repository();
         let repository = Repository::of(self)?;
-        let work = self.work();
         if repository.extended(&work)?.head != work.base || *work.base == newest.commit {
             return Ok(());
         }
@@ -89,20 +99,21 @@ impl Tree {
         Newest { kind, target, commit: onto }: Newest,
         earlier: &[Work],
     ) -> Result<()> {
-        let own = Work { earlier: earlier.to_vec(), ..self.work() };
-        if *own.head == onto {
+        let work = Work { earlier: earlier.to_vec(), ..self.work() };
+        if *work.head == onto {
             return Ok(());
         }
         let repository = Repository::of(self)?;
-        let work = repository.remainder(&target, &own)?;
+        let mut is_work_merged = false;
         let merged = match kind {
             CatchUp::Stack => {
-                let combined = repository.combine(&target, &onto, &work, &[], true)?;
-                repository.resolve_removals(combined.merged)?
+                let pending = repository.pending(&target, &work)?;
+                is_work_merged = pending.changes.is_empty();
+                repository.apply_pending(&target, &onto, &pending)?
             }
             CatchUp::Base => {
-                let from = repository.start_of_change(&onto, &work)?;
-                repository.merge(from.as_deref(), [&work.head, &onto])?
+                let target = Target { base: CommitId::new(&onto), ..target.clone() };
+                repository.merge_with_base(&target, &work)?
             }
         };
         if merged.is_clean && merged.files == repository.files_of(&work.head)? {
@@ -111,13 +122,13 @@ impl Tree {
 
         let message = format!("Take in the newest code\n\n{TASK_TRAILER}{}", self.record.task_id);
         let commit = || repository.commit(&merged.files, &[&work.head, &onto], &message);
-        let others =
-            target.works().filter(|it| kind == CatchUp::Stack && it.tree_id != work.tree_id);
+        let is_other =
+            |step: &&Step| kind == CatchUp::Stack && step.version_of(&work.tree_id).is_none();
         self.record.merging = Some(Merging {
             commit: merged.is_clean.then(commit).transpose()?,
             keeps_base: kind == CatchUp::Base,
-            is_work_merged: target.held(&work.tree_id).is_some_and(|held| held.head == work.head),
-            works: others.cloned().collect(),
+            is_work_merged,
+            works: target.series.offered().filter(is_other).filter_map(as_work).collect(),
             conflicts: merged.conflicts(),
             onto,
             files: merged.files,

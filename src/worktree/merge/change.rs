@@ -2,16 +2,16 @@
 
 use std::path::Path;
 
-use super::ledger::{Entry, Target, entries_in};
+use super::pending::Change;
+use super::record::Target;
 use super::repository::Repository;
-use crate::domain::merge::{Work, merged_branch};
+use crate::domain::merge::{Work, base_branch};
+use crate::domain::series::Uptake;
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::Worktree;
 use crate::worktree::Result;
-use crate::worktree::diff::{
-    DiffRange, Purpose, RawDiff, compare, fork_point, recorded_start, since,
-};
+use crate::worktree::diff::{DiffRange, RawDiff, compare, fork_point};
 use crate::worktree::git::Git;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Record, Stage, Tree};
@@ -23,51 +23,67 @@ pub(crate) fn live_diff(worktree: &Worktree, limit: usize) -> Result<Option<RawD
         |record: &Record| record.task_id == worktree.task_id && record.stage == Stage::Ready;
     let Some(record) = Record::read(path)?.filter(is_current) else { return Ok(None) };
     let Snapshot { git, files, .. } = &Snapshot::take(path, &record)?;
-    compare(git, &record.diff_start(git, Purpose::Reading)?, files, limit).map(Some)
+    compare(git, &record.diff_start(git)?, files, limit).map(Some)
 }
 
 impl Tree {
     /// The commit with the code that the task's files would have without this work, and without its earlier turns.
     pub(crate) fn base_of_work(&self) -> Result<String> {
         let record = &self.record;
-        let start = record.diff_start(&self.git()?, Purpose::Judging)?;
+        let start = record.diff_start(&self.git()?)?;
         if record.merging.is_none() {
             return Ok(start);
         }
-        let tree_id = WorkId::new(&record.tree_id);
-        Repository::of(self)?.without_earlier_turns(
-            start,
-            &tree_id,
-            &record.base_branch,
-            Purpose::Judging,
-        )
+        let repository = Repository::of(self)?;
+        let turns =
+            repository.earlier_turns(&start, &WorkId::new(&record.tree_id), &record.base_branch)?;
+        Ok(repository.without(&start, &turns)?.unwrap_or(start))
+    }
+
+    /// The ends of the work's whole diff, after an attempt that began at `before`. `None` if it starts at the work's base.
+    pub(in crate::worktree) fn whole_change(
+        &self,
+        git: &Git,
+        before: &str,
+    ) -> Result<Option<[String; 2]>> {
+        let record = &self.record;
+        let Some((repository, start)) = record.code_of_others(git, before, &record.head)? else {
+            return Ok(None);
+        };
+        let turns =
+            repository.earlier_turns(&start, &WorkId::new(&record.tree_id), &record.base_branch)?;
+        let range = repository.with_turns(&turns, start, &record.head)?;
+        Ok(Some(range).filter(|[from, _]| *from != record.base))
     }
 }
 
 impl Record {
     /// The commit with which the files in the tree of `git` are compared.
-    pub(in crate::worktree) fn diff_start(&self, git: &Git, purpose: Purpose) -> Result<String> {
+    pub(in crate::worktree) fn diff_start(&self, git: &Git) -> Result<String> {
         if let Some(merging) = &self.merging {
             return Ok(merging.onto.clone());
         }
         // The task may have switched to a branch without commits.
-        if git.resolve("HEAD")?.is_none() {
-            return Ok(self.base.clone());
+        let Some(head) = git.resolve("HEAD")? else { return Ok(self.base.clone()) };
+        if head == self.base && git.resolve("MERGE_HEAD")?.is_none() {
+            return Ok(head);
         }
-        match self.find_diff_base(git, &self.head, "HEAD", purpose)? {
-            Some(start) => Ok(start),
-            None => fork_point(git, &self.base, "HEAD"),
-        }
+        let Some((repository, start)) = self.code_of_others(git, &self.head, "HEAD")? else {
+            return fork_point(git, &self.base, "HEAD");
+        };
+        // Tests run on this commit, so it must be working code. If later work has rewritten an earlier turn, that turn stays in it.
+        let turns =
+            repository.earlier_turns(&start, &WorkId::new(&self.tree_id), &self.base_branch)?;
+        Ok(repository.without(&start, &turns)?.unwrap_or(start))
     }
 
-    /// As [`Repository::diff_base`], for an attempt that went from `before` to `head`.
-    pub(in crate::worktree) fn find_diff_base(
+    /// As [`Repository::code_of_others`], for an attempt that went from `before` to `head`. `None` if it has only its own commits.
+    fn code_of_others(
         &self,
         git: &Git,
         before: &str,
         head: &str,
-        purpose: Purpose,
-    ) -> Result<Option<String>> {
+    ) -> Result<Option<(Repository, String)>> {
         let begun = if head == "HEAD" { git.resolve("MERGE_HEAD")? } else { None };
         let heads = Vec::from_iter([head].into_iter().chain(begun.as_deref()));
         // Most branches have only the commit of this task.
@@ -85,7 +101,9 @@ impl Record {
             branch: self.branch.clone(),
             ..Work::default()
         };
-        repository.diff_base(&known, &heads, [&self.base_branch, &self.base_name], purpose)
+        let start =
+            repository.code_of_others(&known, &heads, [&self.base_branch, &self.base_name])?;
+        Ok(Some((repository, start)))
     }
 }
 
@@ -99,14 +117,23 @@ impl Repository {
         limit: usize,
     ) -> Result<(RawDiff, String)> {
         let whole = self.extended(work)?;
-        let Work { base, head, .. } = self.remainder(target, &whole)?;
-        if let Some(rest) = self.rest(target, &whole)?.filter(|rest| rest.is_clean) {
-            return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head.to_string()));
+        let head = whole.head.to_string();
+        let mut start = self.code_of_others(work, &[&head], [&target.base_branch, base_name])?;
+        if self.can_merge()? {
+            let pending = self.pending(target, &whole)?;
+            if matches!(self.uptake(target, &whole)?, Uptake::Part(_)) {
+                let rest = self.apply_all(&target.base, &pending.changes)?;
+                if rest.is_clean {
+                    return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head));
+                }
+            }
+            if let Some(turn) = &pending.taken_turn {
+                start = self.join(&CommitId::new(&start), turn)?.map_or(start, |it| it.to_string());
+            }
         }
-        let known = Work { base, ..work.clone() };
-        let start =
-            self.diff_base(&known, &[&head], [&target.base_branch, base_name], Purpose::Reading)?;
-        Ok((since(&self.git, &known.base, start.as_ref(), &head, limit)?, head.to_string()))
+        let turns = self.earlier_turns(&start, &work.tree_id, &target.base_branch)?;
+        let [from, to] = self.with_turns(&turns, start, &head)?;
+        Ok((compare(&self.git, &from, &to, limit)?, head))
     }
 
     /// The changes between two versions of the same work. `whole` is the diff of the `latest`. Returns `None` if they are that
@@ -129,125 +156,70 @@ impl Repository {
         if earlier.base != latest.base && !self.is_ancestor(&earlier.head, &latest.head)? {
             return Ok(None);
         }
-        // The start may be a temporary commit that only the reader of the whole diff can see.
-        let from = if self.has(&whole.from)? {
-            whole.from.clone()
-        } else {
-            recorded_start(&self.git, latest)?
-        };
-        let start = if !self.can_merge {
-            earlier.head.clone()
-        } else if whole.to == latest.head {
-            let taken_in = self.taken_in(&from, &latest.head)?;
-            self.moved_onto(earlier, &from, &taken_in)?
-        } else {
-            // The user has taken a part of the work, so its diff starts at the base branch.
-            self.moved_onto(earlier, &from, &from)?
-        };
-        let is_whole = self.files_of(&from)? == self.files_of(&start)?;
-        Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, &whole.to)))
-    }
-
-    /// The code that `head` has taken in. Unlike `from`, the start of its diff, this may have earlier turns of the work.
-    fn taken_in(&self, from: &str, head: &str) -> Result<String> {
-        let shared = self.ask(&["merge-base", "--all", "--end-of-options", from, head])?;
-        Ok(if shared.lines().count() == 1 { &shared } else { from }.into())
-    }
-
-    /// The files of this version with the code `taken_in`. Where those conflict, they have the markers that a repair resolves.
-    fn moved_onto(&self, version: &Worktree, from: &str, taken_in: &str) -> Result<String> {
-        let mut conflicted = None;
-        if from == taken_in {
-            let start = recorded_start(&self.git, version)?;
-            let applied = self.merge(Some(&start), [&version.head, from])?;
-            if applied.is_clean {
-                return Ok(applied.files);
-            }
-            conflicted = Some(applied.files);
-        }
-        // The code may have this version already, and later work may have rewritten its lines.
-        let work = Work {
-            tree_id: WorkId::new(&version.tree_id),
-            base: CommitId::new(&version.base),
-            head: CommitId::new(&version.head),
-            ..Work::default()
-        };
-        let start = self.start_of_change(taken_in, &work)?;
-        let merged =
-            self.resolve_removals(self.merge(start.as_deref(), [&version.head, taken_in])?)?;
-        if merged.is_clean {
-            return Ok(merged.files);
-        }
-        Ok(conflicted.unwrap_or(merged.files))
-    }
-
-    /// The base of work, with what `heads` have taken in from the base branch, a base task or the merged branch. `None` if
-    /// they have taken in nothing. `known` is an earlier version of the work.
-    fn diff_base(
-        &self,
-        known: &Work,
-        heads: &[&str],
-        bases: [&str; 2],
-        purpose: Purpose,
-    ) -> Result<Option<String>> {
-        let (git, merged) = (&self.git, merged_branch(bases[0]));
-        let first = fork_point(git, &known.base, heads[0])?;
-        let mut start = first.clone();
-        for name in
-            bases.into_iter().chain([&*merged]).filter(|name| known.branch.as_deref() != Some(name))
-        {
-            let Some(tip) = self.branches.get(name).map(|branch| &*branch.tip) else {
-                continue;
+        let mut start = earlier.head.clone();
+        if self.can_merge()? {
+            let work = |tree: &Worktree| Work {
+                tree_id: WorkId::new(&tree.tree_id),
+                base: CommitId::new(&tree.base),
+                head: CommitId::new(&tree.head),
+                branch: tree.branch.clone(),
+                ..Work::default()
             };
-            let shared = self.ask(&[&["merge-base", tip], heads].concat())?;
-            if shared.is_empty() || git.is_ancestor(&shared, &start)? {
-                continue;
-            }
-            // Its own commits count until the user has their content.
-            let own =
-                self.ask(&["rev-list", "--first-parent", &known.head, "--not", &known.base, "--"])?;
-            let part = Work { head: CommitId::new(&*shared), ..known.clone() };
-            if own.contains(&*shared) && (name == merged || self.lacks(tip, &part)?) {
-                continue;
-            }
-            if git.is_ancestor(&start, &shared)? {
-                start = part.head.to_string();
-            } else if self.can_merge {
-                let sides = [start.as_str(), &shared];
-                start = self.commit(&self.merge(None, sides)?.files, &sides, "Base of a diff")?;
-            }
+            let bases = [base_branch(&latest.base_name), &latest.base_name];
+            let known = Work { base: CommitId::new(&latest.base), ..work(earlier) };
+            let taken_in = self.code_of_others(&known, &[&latest.head], bases)?;
+            let from = self.code_of_others(&work(earlier), &[&earlier.head], bases)?;
+            let turns = self.turns_in(&taken_in, &from, &known.tree_id)?;
+            start = if turns.iter().any(|(_, version)| *version.head == earlier.head) {
+                taken_in
+            } else {
+                // Where they conflict, the files have the markers that a repair resolves.
+                self.merge_closely(&from, [&earlier.head, &taken_in])?.files
+            };
         }
-        let start = self.without_earlier_turns(start, &known.tree_id, bases[0], purpose)?;
-        Ok(Some(start).filter(|start| *start != first))
+        // The start of the whole diff may be a temporary commit that only its own reader can see.
+        let is_whole =
+            self.has(&whole.from)? && self.files_of(&whole.from)? == self.files_of(&start)?;
+        Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, &latest.head)))
     }
 
-    /// Work that has taken in the merged branch has its own earlier turns in its base. They belong in its diff until they are taken.
-    fn without_earlier_turns(
-        &self,
-        start: String,
-        tree_id: &WorkId,
-        base_branch: &str,
-        purpose: Purpose,
-    ) -> Result<String> {
-        let Some(base) = self.branches.get(base_branch).filter(|_| self.can_merge) else {
-            return Ok(start);
-        };
-        let mut own = entries_in(&self.log(&start, [&base.tip, &base.tip])?).0;
-        own.retain(|entry| entry.work.tree_id == *tree_id);
-        if own.is_empty() {
-            return Ok(start);
+    /// Work that has taken in the merged branch has its own earlier turns in its `start`. They belong in its diff until they are taken.
+    fn earlier_turns(&self, start: &str, work: &WorkId, base_branch: &str) -> Result<Vec<Change>> {
+        let Some(base) = self.branches.get(base_branch) else { return Ok(Vec::new()) };
+        let turns = self.turns_in(start, &base.tip, work)?.into_iter();
+        Ok(turns
+            .filter_map(|(commit, _)| Some([commit.parents.first()?.clone(), commit.id]))
+            .collect())
+    }
+
+    /// A commit with the files of `start` without these turns. `None` if later work has rewritten their lines.
+    fn without(&self, start: &str, turns: &[Change]) -> Result<Option<String>> {
+        if turns.is_empty() {
+            return Ok(Some(start.into()));
         }
-        let mut files = start.clone();
-        for Entry { change: [before, after], .. } in own.iter().rev() {
-            let merged = match purpose {
-                Purpose::Reading => self.apply_by_lines(&files, after, before)?,
-                Purpose::Judging => self.apply_closely(&files, after, before)?,
-            };
+        let mut files = start.to_owned();
+        for [before, after] in turns.iter().rev() {
+            let merged = self.apply_exactly(&files, after, before)?;
             if !merged.is_clean {
-                return Ok(start);
+                return Ok(None);
             }
             files = merged.files;
         }
-        self.commit(&files, &[&start], "Base of a diff")
+        self.commit(&files, &[start], "Base of a diff").map(Some)
+    }
+
+    /// The ends of a diff with all lines of these turns, and of the change from `start` to `head`.
+    fn with_turns(&self, turns: &[Change], start: String, head: &str) -> Result<[String; 2]> {
+        if let Some(from) = self.without(&start, turns)? {
+            return Ok([from, head.into()]);
+        }
+        // `head` lacks the lines that later work has rewritten, so the turns are put together where the first one began.
+        let [from, first] = &turns[0];
+        let mut files = first.to_string();
+        let later = turns[1..].iter().map(|[before, after]| [&**before, &**after]);
+        for [before, after] in later.chain([[&*start, head]]) {
+            files = self.apply_by_lines(&files, before, after)?.files;
+        }
+        Ok([from.to_string(), files])
     }
 }

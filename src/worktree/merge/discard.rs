@@ -1,16 +1,16 @@
 //! Deletes the branch of a task, and keeps the commits of deleted branches for a while.
 
 use super::repository::Repository;
-use crate::domain::merge::Work;
+use crate::domain::merge::{Work, merged_branch};
+use crate::domain::series::{RECOVERABLE_SECONDS, Step};
 use crate::domain::work::ids::CommitId;
 use crate::worktree::branch::marker;
 use crate::worktree::{Result, WorktreeError, listed};
 
 /// The references below it are named `TIME/TREE`.
 const DISCARDED: &str = "refs/leasehold/discarded/";
-/// Merged branches that have started afresh, as `TIME/BASE`.
+/// Releases before 0.12.0 kept earlier merged branches below it, as `TIME/BASE`.
 const SET_ASIDE: &str = "refs/leasehold/set-aside/";
-const RECOVERABLE_SECONDS: f64 = 30.0 * 86400.0;
 
 /// Keeps an unfinished repair, which must not be on the task's branch.
 pub(super) fn draft_reference(tree_id: &str) -> String {
@@ -22,17 +22,19 @@ impl Repository {
     pub(crate) fn discard(
         &self,
         work: &Work,
+        base_branch: &str,
         now: f64,
     ) -> Result<(Option<String>, Option<String>)> {
         let (git, branch) = (&self.git, self.branch_of(work)?);
         if let Some(why) = branch.and_then(|(name, _)| self.checked_out(name)) {
             return Err(WorktreeError::Failed(why));
         }
+        self.discard_steps(work, base_branch, now)?;
         let commit = git.resolve(&format!("{}^{{commit}}", self.extended(work)?.head))?;
         if let Some(commit) = &commit {
             git.run(["update-ref", &format!("{DISCARDED}{now:.0}/{}", work.tree_id), commit])?;
         }
-        self.expire(DISCARDED, now)?;
+        self.expire(now)?;
         git.run(["update-ref", "--no-deref", "-d", &draft_reference(&work.tree_id)])?;
         // This comes last, so that the branch is still there if a discard fails.
         if let Some((name, branch)) = branch {
@@ -47,43 +49,36 @@ impl Repository {
         Ok((branch.map(|(name, _)| name.clone()), commit))
     }
 
-    /// The references below `prefix` with their times, oldest first.
-    fn kept(&self, prefix: &str, containing: Option<&str>) -> Result<Vec<(f64, String)>> {
-        let filter = containing.into_iter().flat_map(|commit| ["--contains", commit]);
-        let names = self
-            .git
-            .text(["for-each-ref", "--format=%(refname)", prefix].into_iter().chain(filter))?;
-        let dated = |name: &str| {
-            Some((name.strip_prefix(prefix)?.split('/').next()?.parse().ok()?, name.into()))
+    /// Notes that the steps of the work are unwanted, so that a held one does not come back. One that is offered needs a merge task,
+    /// which checks the branch without it.
+    fn discard_steps(&self, work: &Work, base_branch: &str, now: f64) -> Result<()> {
+        let Some(mut series) = self.stored_series(base_branch)? else { return Ok(()) };
+        let steps = series.steps_of(&work.tree_id);
+        if steps.iter().any(|step| step.is_offered()) {
+            let target = self.target(base_branch)?;
+            let is_offered =
+                target.series.steps_of(&work.tree_id).into_iter().any(Step::is_offered);
+            if is_offered && self.branches.contains_key(base_branch) {
+                let why = format!("it has entered {} meanwhile", merged_branch(base_branch));
+                return Err(WorktreeError::Failed(why));
+            }
+        } else if steps.iter().any(|step| step.hold().is_some())
+            && series.discard(std::slice::from_ref(&work.tree_id), now).is_ok()
+        {
+            self.store_record(base_branch, &series, now)?;
+        }
+        Ok(())
+    }
+
+    /// Deletes the references that have been kept long enough.
+    fn expire(&self, now: f64) -> Result<()> {
+        let names = self.git.text(["for-each-ref", "--format=%(refname)", DISCARDED, SET_ASIDE])?;
+        let is_old = |name: &&str| {
+            let at = name.split('/').nth(3).and_then(|at| at.parse::<f64>().ok());
+            at.is_some_and(|at| at + RECOVERABLE_SECONDS < now)
         };
-        Ok(names.lines().filter_map(dated).collect())
-    }
-
-    fn expire(&self, prefix: &str, now: f64) -> Result<()> {
-        let mut old =
-            self.kept(prefix, None)?.into_iter().filter(|(at, _)| at + RECOVERABLE_SECONDS < now);
-        old.try_for_each(|(_, name)| {
-            self.git.run(["update-ref", "--no-deref", "-d", &name]).map(drop)
-        })
-    }
-
-    /// Keeps the tip of a merged branch, and returns the name of its reference.
-    pub(super) fn keep_aside(&self, base_branch: &str, tip: &str, now: f64) -> Result<String> {
-        self.expire(SET_ASIDE, now)?;
-        let at = self.kept(SET_ASIDE, None)?.pop().map_or(now, |(last, _)| now.max(last + 1.0));
-        let name = format!("{SET_ASIDE}{:.0}/{base_branch}", at.ceil());
-        self.git.run(["update-ref", "--no-deref", &name, tip]).map(|_| name)
-    }
-
-    /// The earlier merged branches of a base, each with its time and its reference. Oldest first.
-    pub(crate) fn set_aside(
-        &self,
-        base_branch: &str,
-        containing: Option<&str>,
-    ) -> Result<Vec<(f64, String)>> {
-        let mut kept = self.kept(SET_ASIDE, containing)?;
-        kept.retain(|(at, name)| *name == format!("{SET_ASIDE}{at:.0}/{base_branch}"));
-        Ok(kept)
+        let mut old = names.lines().filter(is_old);
+        old.try_for_each(|name| self.git.run(["update-ref", "--no-deref", "-d", name]).map(drop))
     }
 
     /// Names the branches of other tasks that have built on the work, or have merged it in a repair.

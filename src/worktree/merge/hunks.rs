@@ -54,10 +54,23 @@ impl Sides {
         let common = lines_of(&self.common);
         let mut text = Vec::new();
         let mut done = 0;
+        let mut previous: &[u8] = &[];
         for Hunk { old, new } in &self.hunks {
-            // Overlapping hunks have no lines between them.
+            // Overlapping hunks have no lines between them, and lines that the first has added already are not repeated.
+            let shared = if old.start <= done { lines_of(previous) } else { Vec::new() };
+            let mut lines = lines_of(new);
+            let same = |(a, b): &(&&[u8], &&[u8])| a == b;
+            lines.drain(..lines.iter().zip(&shared).take_while(same).count());
+            let end = lines.iter().rev().zip(shared.iter().rev()).take_while(same).count();
+            if end == lines.len() {
+                lines.clear();
+            }
             text.extend(common.get(done..old.start).unwrap_or_default().concat());
-            text.extend(new);
+            if !lines.is_empty() && text.last().is_some_and(|last| *last != b'\n') {
+                text.push(b'\n');
+            }
+            text.extend(lines.concat());
+            previous = new;
             done = done.max(old.end);
         }
         text.extend(common.get(done..).unwrap_or_default().concat());

@@ -1,40 +1,40 @@
-//! The git side of the [merge queue](crate::domain::merge).
+//! The git side of the [merge queue](crate::domain::merge): it stores the [series](crate::domain::series) of each base, and answers
+//! that model's questions.
 //!
-//! Commit trailers on the merged branch list the merged tasks (`ledger.rs`). This makes merges idempotent, and keeps the list
-//! correct when the user resets or deletes the branch.
-//!
-//! An error of git is never an answer here. It goes up to the caller, which shows "unknown" or tries again later.
+//! Every use begins with [`Repository::target`], which reads the record and brings it up to date in memory. Only a merge, a discard
+//! and a worker's upkeep write it back. An error of git is never an answer here: the caller shows "unknown", or tries again later.
 
+mod adopt;
 mod advance;
+mod building;
 mod candidate;
 mod catch_up;
 mod change;
 mod commits;
-mod content;
 mod discard;
-mod edits;
-mod erase;
-mod evidence;
 mod hunks;
-mod ledger;
 mod locating;
-mod part;
+mod observing;
+mod pending;
+mod rebuild;
+mod record;
+mod refold;
 mod repair;
-mod replay;
 mod repository;
 mod resolving;
 mod restart;
-mod revert;
+mod splitting;
 mod summary;
+mod trailers;
+mod unrecorded;
 
-pub(crate) use candidate::Foundation;
+pub use building::{PUBLISHED, USERS_REFERENCES};
 pub(crate) use catch_up::CatchUp;
 pub(crate) use change::live_diff;
 pub(crate) use commits::Logged;
-pub use erase::{PUBLISHED, USERS_REFERENCES};
-pub use ledger::REBASED;
-pub(crate) use ledger::Target;
-pub(crate) use locating::{BranchFacts, BuildsOn, Search};
-pub(crate) use replay::{Omitted, Replayed};
+pub(crate) use locating::{BranchFacts, BuildsOn, Search, Sought};
+pub(crate) use pending::Foundation;
+pub(crate) use rebuild::{Rebuild, Stage};
 pub(crate) use repository::Repository;
-pub(crate) use summary::{BranchSummary, Misfit, Seat, Tips};
+pub(in crate::worktree) use repository::rebased_branches;
+pub(crate) use summary::{BranchSummary, Seat, Tips, Upkeep};

@@ -5,16 +5,19 @@ use std::fs::{self, File};
 use std::os::unix::ffi::OsStrExt;
 use std::sync::Arc;
 
-use super::catch_up::CatchUp;
+use super::catch_up::{CatchUp, as_work};
 use super::discard::draft_reference;
 use super::repository::{Repository, path_of};
+use super::trailers::RESOLVES;
 use crate::domain::merge::Work;
+use crate::domain::series::{Delta, Hold, Span, Step};
 use crate::domain::title::TASK_TRAILER;
 use crate::process::temp_file::OwnedFile;
 use crate::worktree::open::Session;
 use crate::worktree::stage::Snapshot;
 use crate::worktree::tree::{Merging, Tree};
 use crate::worktree::{Result, listed};
+use indexmap::IndexSet;
 
 impl Tree {
     /// Finds what the attempt must merge: what an earlier one has left unresolved, or for a repair the merged branch.
@@ -32,16 +35,35 @@ impl Tree {
         }
         let repository = Repository::of(self)?;
         let mut target = repository.target(base_branch)?;
+        let tip = repository.follow(&mut target)?;
+        let work = Work { earlier: earlier.earlier.clone(), branch: None, ..self.work() };
+        let mut pending = repository.pending(&target, &work)?;
+        let mut changes = Vec::new();
+        for foundation in repository.missing_foundations(&target, &work, foundations)? {
+            changes.extend(repository.pending(&target, &foundation.work)?.changes);
+        }
+        pending.changes.splice(..0, changes);
+
+        // One repair resolves the conflict of all held steps with the base.
+        let is_conflicting = |step: &&Step| matches!(step.hold(), Some(Hold::Conflict(_)));
+        let mut held = Vec::from_iter(target.series.held().filter(is_conflicting));
+        if pending.own.is_none() && held.iter().any(|step| pending.restored.contains(&step.id)) {
+            pending.changes = held.iter().map(|it| [it.from.clone(), it.commit.clone()]).collect();
+            held.retain(|step| !pending.restored.contains(&step.id));
+        } else {
+            held.clear();
+        }
         let onto = match drafted.clone() {
             Some(onto) => onto,
+            None if held.is_empty() => tip,
             None => {
-                let updated = repository.with_base(&mut target)?;
-                updated.or(target.tip.as_deref().map(Into::into)).unwrap_or_default()
+                let trailers =
+                    String::from_iter(held.iter().map(|it| format!("{RESOLVES}{}\n", it.commit)));
+                let message = format!("Resolve the conflicts with {base_branch}\n\n{trailers}");
+                repository.commit(&repository.files_of(&tip)?, &[&tip], &message)?
             }
         };
-        let work = Work { earlier: earlier.earlier.clone(), branch: None, ..self.work() };
-        let work = repository.remainder(&target, &work)?;
-        let merged = repository.combine(&target, &onto, &work, foundations, true)?.merged;
+        let merged = repository.apply_pending(&target, &onto, &pending)?;
         let mut conflicts = merged.conflicts();
         if drafted.is_some() {
             // The names of moved files differ in each merge.
@@ -52,14 +74,11 @@ impl Tree {
                     .filter(|it| it.contains('~')),
             );
         }
-        let mut works = Vec::new();
-        for other in target.works().filter(|it| it.tree_id != work.tree_id) {
-            // Work that was merged after the draft was saved must not count as removed.
-            if drafted.is_none() || !repository.lacks(&onto, other)? {
-                works.push(other.clone());
-            }
-        }
-        works.push(work);
+        let others = target.series.offered().filter(|it| it.version_of(&work.tree_id).is_none());
+        let own = pending.changes.iter().filter(|[_, to]| held.iter().all(|it| it.commit != *to));
+        let own =
+            own.map(|[from, to]| Work { base: from.clone(), head: to.clone(), ..self.work() });
+        let works = others.chain(held.iter().copied()).filter_map(as_work).chain(own).collect();
         let mut merging = Merging {
             works,
             onto,
@@ -146,10 +165,7 @@ impl Tree {
         let is_merged = git.is_ancestor(onto, &commit)?;
         let commit = if self.markers(&merging, &commit)?.is_empty() {
             if is_merged {
-                let mut undone = Vec::new();
-                for work in &merging.works {
-                    undone.extend(repository.lacks(&commit, work)?.then_some(&work.name));
-                }
+                let undone = repository.undone(&merging, &commit)?;
                 let undone = listed(undone).map(|it| format!("it removed the work of {it}"));
                 let one_sided = self.one_sided(&repository, &merging, &commit)?;
                 self.record.warnings.extend(one_sided.or(undone));
@@ -231,5 +247,26 @@ impl Tree {
     pub(super) fn drop_draft(&self) -> Result<()> {
         let reference = draft_reference(&self.record.tree_id);
         self.repository_git().run(["update-ref", "--no-deref", "-d", &reference]).map(drop)
+    }
+}
+
+impl Repository {
+    /// Names the work of which the agent of a merge has left nothing in `commit`.
+    fn undone<'a>(&self, merging: &'a Merging, commit: &str) -> Result<IndexSet<&'a String>> {
+        self.learn_files(merging.works.iter().flat_map(|it| [&*it.base, &*it.head]))?;
+        let mut spans = vec![Span { before: merging.files.clone(), after: self.files_of(commit)? }];
+        let mut names = Vec::new();
+        for work in &merging.works {
+            if let Some((before, after)) =
+                self.known_files(&work.base).zip(self.known_files(&work.head))
+            {
+                spans.push(Span { before, after });
+                names.push(&work.name);
+            }
+        }
+        let deltas = self.deltas(&Vec::from_iter(&spans))?;
+        let is_undone = |own: &Delta| own.is_undone_by(&deltas[0]);
+        let works = names.into_iter().zip(&deltas[1..]);
+        Ok(works.filter(|(_, own)| is_undone(own)).map(|(name, _)| name).collect())
     }
 }

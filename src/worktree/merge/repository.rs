@@ -1,7 +1,7 @@
 //! Merges and commits without a working tree.
 
 use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, Permissions};
 use std::os::unix::ffi::OsStrExt;
@@ -9,9 +9,12 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::edits::Edits;
+use tempfile::TempDir;
+
 use crate::domain::merge::{Work, merged_branch};
+use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::CommitId;
+use crate::process::disk::{children, found};
 use crate::process::login::temp_dir;
 use crate::worktree::branch::owns;
 use crate::worktree::commit::with_identity;
@@ -20,33 +23,32 @@ use crate::worktree::origin::TIMEOUT;
 use crate::worktree::tree::Tree;
 use crate::worktree::{Result, WorktreeError};
 
+/// Below it, each base has the record of its series.
+pub(super) const SERIES: &str = "refs/leasehold/series/";
 const TEXT_MERGE: &str = "git merge-file %A %O %B";
+const ATTRIBUTES: &str = ".gitattributes";
 
 /// A repository, with its branches as they were when it was opened.
 pub(crate) struct Repository {
     pub(super) git: Git,
-    /// The settings of the merge drivers that never conflict.
-    lenient_drivers: Vec<String>,
     pub(super) common_dir: PathBuf,
+    checkout: PathBuf,
     pub(super) branches: HashMap<String, Branch>,
-    /// The same as git has listed them. While this text stays the same, so does every answer about them.
+    /// The commits with the records of series, by the names of their references.
+    pub(super) records: HashMap<String, String>,
+    /// Both as git has listed them. While this text stays the same, so does every answer about them.
     pub(crate) listing: String,
-    /// Whether git has `merge-tree --write-tree`.
-    pub(super) can_merge: bool,
     /// The answers of [`Repository::ask`], by its arguments.
     known: RefCell<HashMap<String, Rc<str>>>,
-    pub(super) histories: RefCell<HashMap<String, Rc<History>>>,
-    merges: RefCell<HashMap<String, Merged>>,
-    pub(super) edits: RefCell<HashMap<String, Rc<Edits>>>,
-    author: OnceCell<Git>,
+    /// The tree objects of commits. A tree object stands for itself.
+    files: RefCell<HashMap<String, String>>,
+    /// The directory in which merges run. It has copies of the checkout's attributes.
+    merge_directory: OnceCell<TempDir>,
 }
-
-/// For each path, the commits that have changed it, numbered from the oldest.
-pub(super) type History = HashMap<String, Vec<(usize, String)>>;
 
 pub(super) struct Branch {
     pub tip: CommitId,
-    /// The directory in which it is checked out.
+    /// The directory in which it is checked out, or being rebased.
     pub checkout: Option<String>,
 }
 
@@ -65,7 +67,35 @@ pub(super) fn path_of(stage: &OsStr) -> &OsStr {
     OsStr::from_bytes(stage.as_bytes().splitn(2, |byte| *byte == b'\t').last().unwrap_or_default())
 }
 
+/// The branches that a rebase or a bisection will return to, each with its checkout. git lists those as not checked out.
+pub(in crate::worktree) fn rebased_branches(common_dir: &Path) -> HashMap<String, String> {
+    let mut branches = HashMap::new();
+    for git_dir in children(&common_dir.join("worktrees")).into_iter().chain([common_dir.into()]) {
+        for file in ["rebase-merge/head-name", "rebase-apply/head-name", "BISECT_START"] {
+            // Nearly always, the file does not exist.
+            let Ok(name) = fs::read_to_string(git_dir.join(file)) else { continue };
+            let link = fs::read_to_string(git_dir.join("gitdir"));
+            let dot_git = link.map_or(git_dir.clone(), |link| git_dir.join(link.trim_end()));
+            let checkout = dot_git.parent().unwrap_or(&dot_git).to_string_lossy().into_owned();
+            branches.insert(name.trim_end().trim_start_matches("refs/heads/").into(), checkout);
+        }
+    }
+    branches
+}
+
+fn private_directory() -> Result<TempDir> {
+    let permissions = Permissions::from_mode(0o700);
+    Ok(tempfile::Builder::new()
+        .prefix("leasehold-")
+        .permissions(permissions)
+        .tempdir_in(temp_dir())?)
+}
+
 impl Merged {
+    pub fn clean(files: String) -> Merged {
+        Merged { files, is_clean: true, stages: Vec::new() }
+    }
+
     pub fn conflicts(&self) -> BTreeSet<String> {
         self.stages.iter().map(|stage| path_of(stage).to_string_lossy().into_owned()).collect()
     }
@@ -84,10 +114,7 @@ impl Repository {
     /// Opens it for questions, which write nothing to it.
     pub(crate) fn read(checkout: &str) -> Result<Repository> {
         let mut repository = Repository::open(checkout, None)?;
-        let scratch = tempfile::Builder::new()
-            .prefix("leasehold-")
-            .permissions(Permissions::from_mode(0o700))
-            .tempdir_in(temp_dir())?;
+        let scratch = private_directory()?;
         fs::create_dir(scratch.path().join("info"))?;
         let objects = repository.common_dir.join("objects");
         fs::write(scratch.path().join("info/alternates"), objects.as_os_str().as_bytes())?;
@@ -101,48 +128,52 @@ impl Repository {
     }
 
     pub(super) fn new(git: Git, common_dir: PathBuf, checkout: &str) -> Result<Repository> {
-        let mut git = git
-            .variable("GIT_NO_LAZY_FETCH", "1")
-            .setting("core.attributesFile", &format!("{checkout}/.gitattributes"))
-            .setting("log.showSignature", "false")
-            .trusting(&[])?;
+        let git = git.variable("GIT_NO_LAZY_FETCH", "1").setting("log.showSignature", "false");
+        let mut git = git.trusting(&[])?;
         // A task may have configured a merge driver. `true` is the usual way to keep one side.
-        let drivers = git.optional(["config", "-z", "--get-regexp", r"^merge\..*\.driver$"])?;
-        let mut lenient_drivers = vec!["merge.union.driver".to_owned()];
-        for entry in fields(&drivers.unwrap_or_default()) {
-            match entry.to_str().and_then(|entry| entry.split_once('\n')) {
-                Some((key, "true")) => lenient_drivers.push(key.into()),
-                Some((key, _)) => git = git.setting(key, TEXT_MERGE),
-                None => return Err(WorktreeError::Failed("a merge driver is not valid".into())),
+        for (key, value) in git.settings()?.iter() {
+            let name = key.as_bytes();
+            if name.starts_with(b"merge.") && name.ends_with(b".driver") && value != "true" {
+                git = git.setting(key, TEXT_MERGE);
             }
         }
-        let format = "--format=%(refname:lstrip=2) %(objectname) %(worktreepath)";
-        let branch = |line: &str| {
-            let mut parts = line.splitn(3, ' ').map(str::to_owned);
-            let name = parts.next()?;
-            let tip = CommitId::new(parts.next()?);
-            Some((name, Branch { tip, checkout: parts.next().filter(|path| !path.is_empty()) }))
-        };
-        let listed = git.text(["for-each-ref", format, "refs/heads"])?;
-        let version = git.text(["version"])?;
-        let numbers = version.split([' ', '.']).filter_map(|part| part.parse::<u32>().ok());
+        let format = "--format=%(refname) %(objectname) %(tree) %(worktreepath)";
+        let listing = git.text(["for-each-ref", format, "refs/heads", SERIES])?;
+        let mut rebased = rebased_branches(&common_dir);
+        let mut branches = HashMap::new();
+        let mut records = HashMap::new();
+        let mut files = HashMap::new();
+        for line in listing.lines() {
+            let [reference, id, tree, checkout] = Vec::from_iter(line.splitn(4, ' '))[..] else {
+                continue;
+            };
+            files.extend([(id.into(), tree.into()), (tree.into(), tree.into())]);
+            if let Some(name) = reference.strip_prefix("refs/heads/") {
+                let checkout = Some(checkout.to_owned()).filter(|path| !path.is_empty());
+                let checkout = checkout.or_else(|| rebased.remove(name));
+                branches.insert(name.into(), Branch { tip: CommitId::new(id), checkout });
+            } else {
+                records.insert(reference.into(), id.into());
+            }
+        }
         Ok(Repository {
-            can_merge: numbers.take(2).ge([2, 38]),
-            branches: listed.lines().filter_map(branch).collect(),
-            listing: listed,
+            checkout: checkout.into(),
+            branches,
+            records,
+            listing,
             git,
-            lenient_drivers,
             common_dir,
             known: RefCell::default(),
-            histories: RefCell::default(),
-            merges: RefCell::default(),
-            edits: RefCell::default(),
-            author: OnceCell::new(),
+            files: RefCell::new(files),
+            merge_directory: OnceCell::new(),
         })
     }
 
-    pub(crate) fn has_branch(&self, name: &str) -> bool {
-        self.branches.contains_key(name)
+    /// Whether git has `merge-tree --write-tree`.
+    pub(super) fn can_merge(&self) -> Result<bool> {
+        let version = self.ask(&["version"])?;
+        let numbers = version.split([' ', '.']).filter_map(|part| part.parse::<u32>().ok());
+        Ok(numbers.take(2).ge([2, 38]))
     }
 
     /// Tells clones apart. It is the same on all hosts that mount the repository.
@@ -151,26 +182,28 @@ impl Repository {
     }
 
     /// Why a base can have no merged branch, and what to do.
-    pub(crate) fn objection(&self, base_branch: &str) -> Option<(String, &'static str)> {
+    pub(crate) fn objection(&self, base_branch: &str) -> Result<Option<(String, &'static str)>> {
         let name = merged_branch(base_branch);
         let is_below = |a: &str, b: &str| a.strip_prefix(b).is_some_and(|it| it.starts_with('/'));
-        if !self.can_merge {
+        Ok(if !self.can_merge()? {
             Some(("git is older than 2.38".into(), "upgrade git, or merge by hand"))
         } else if !self.branches.contains_key(base_branch) {
             let advice = "merge with --into BRANCH, or start from a local branch (--base)";
             Some((format!("the base {base_branch} is not a branch"), advice))
         } else {
-            let other =
-                self.branches.keys().find(|it| is_below(it, &name) || is_below(&name, it))?;
-            let why = format!("git cannot create {name} while the branch {other} exists");
-            Some((why, "rename or delete that branch"))
-        }
+            let other = self.branches.keys().find(|it| is_below(it, &name) || is_below(&name, it));
+            let why =
+                other.map(|it| format!("git cannot create {name} while the branch {it} exists"));
+            why.map(|why| (why, "rename or delete that branch"))
+        })
     }
 
     /// Says why a branch must not move, if it is checked out.
     pub(crate) fn checked_out(&self, name: &str) -> Option<String> {
         let checkout = self.branches.get(name)?.checkout.as_ref()?;
-        let advice = if Path::new(checkout).exists() {
+        let advice = if rebased_branches(&self.common_dir).contains_key(name) {
+            "finish the rebase or the bisection there, and switch to another branch"
+        } else if Path::new(checkout).exists() {
             "switch to another branch there"
         } else {
             "run `git worktree prune`"
@@ -214,27 +247,22 @@ impl Repository {
         Ok(Rc::clone(self.known.borrow_mut().entry(key).or_insert(answer)))
     }
 
-    /// Merges two commits. `base` replaces their common ancestor, as in a cherry-pick; the sides may then be trees.
+    /// Merges two commits as the user's git would. `base` replaces their common ancestor, as in a cherry-pick; the sides may then be
+    /// tree objects.
     pub(super) fn merge(&self, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
-        self.merge_with(&self.git, base, sides)
+        self.merge_with(self.git.clone(), base, sides)
     }
 
-    /// Applies the change between two commits. Unlike a merge with `union`, it cannot succeed by leaving a part out.
-    pub(super) fn apply(&self, onto: &str, from: &str, to: &str) -> Result<Merged> {
-        let git = self
-            .lenient_drivers
-            .iter()
-            .fold(self.git.clone(), |git, key| git.setting(key, TEXT_MERGE));
-        let key = format!("{from}..{to} onto {onto}");
-        if let Some(known) = self.merges.borrow().get(&key) {
-            return Ok(known.clone());
-        }
-        let merged = self.merge_with(&git, Some(from), [onto, to])?;
-        self.merges.borrow_mut().insert(key, merged.clone());
-        Ok(merged)
+    /// As [`Repository::merge`], without `merge=union`. That would also bring back the lines that one side has removed.
+    pub(super) fn merge_exactly(&self, base: &str, sides: [&str; 2]) -> Result<Merged> {
+        self.merge_with(
+            self.git.clone().setting("merge.union.driver", TEXT_MERGE),
+            Some(base),
+            sides,
+        )
     }
 
-    fn merge_with(&self, git: &Git, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
+    fn merge_with(&self, git: Git, base: Option<&str>, sides: [&str; 2]) -> Result<Merged> {
         // `--merge-base` would need git 2.40.
         let [ours, theirs] = sides.map(|side| match base {
             Some(base) => self.once(format!("{side} on {base}"), || {
@@ -243,28 +271,105 @@ impl Repository {
             None => Ok(side.into()),
         });
         let merge = ["merge-tree", "--write-tree", "--no-messages", "-z", &ours?, &theirs?];
-        let (is_clean, output) = git.answer(merge)?;
+        let (is_clean, output) = git.with_files_in(self.merge_directory()?).answer(merge)?;
         let mut entries = fields(&output);
         let failed = || WorktreeError::Failed(format!("git cannot merge {}", sides.join(" and ")));
         let files = entries.next().ok_or_else(failed)?.to_string_lossy().into_owned();
+        self.note_files(&files, &files);
         Ok(Merged { files, is_clean, stages: entries.map(Into::into).collect() })
     }
 
-    pub(super) fn commit(&self, files: &str, parents: &[&str], message: &str) -> Result<String> {
-        let parents = parents.iter().flat_map(|parent| ["-p", parent]);
-        let commit = ["commit-tree", "--no-gpg-sign", "-m", message, files];
-        let author = self.author.get_or_init(|| with_identity(self.git.clone()));
-        author.text(commit.into_iter().chain(parents))
+    /// A merge reads attributes from its working tree. In the user's own, it would also write temporary files.
+    fn merge_directory(&self) -> Result<&Path> {
+        if let Some(directory) = self.merge_directory.get() {
+            return Ok(directory.path());
+        }
+        let directory = private_directory()?;
+        let mut listed = Vec::new();
+        let dot_git = self.checkout.join(".git");
+        if dot_git.exists() {
+            let git = self.git.clone().with_files_in(&self.checkout).variable("GIT_DIR", dot_git);
+            listed = git.run(["ls-files", "-z", "--", &format!(":(glob)**/{ATTRIBUTES}")])?;
+        }
+        for path in fields(&listed).chain([OsStr::new(ATTRIBUTES)]) {
+            let Some(text) = found(fs::read(self.checkout.join(path)))? else { continue };
+            let copy = directory.path().join(path);
+            fs::create_dir_all(copy.parent().unwrap_or(&copy))?;
+            fs::write(copy, text)?;
+        }
+        Ok(self.merge_directory.get_or_init(|| directory).path())
     }
 
+    pub(super) fn commit(&self, files: &str, parents: &[&str], message: &str) -> Result<String> {
+        self.commit_with(with_identity(self.git.clone())?, files, parents, message)
+    }
+
+    pub(super) fn commit_with(
+        &self,
+        git: Git,
+        files: &str,
+        parents: &[&str],
+        message: &str,
+    ) -> Result<String> {
+        let options = parents.iter().flat_map(|parent| ["-p", parent]);
+        let commit =
+            Vec::from_iter(["commit-tree", "--no-gpg-sign", files].into_iter().chain(options));
+        let commit = git.feed(&commit, &format!("{}\n", message.trim_end()))?;
+        if !files.ends_with('}') {
+            self.note_files(&commit, files);
+        }
+        Ok(commit)
+    }
+
+    /// The id of the tree object of a commit.
     pub(super) fn files_of(&self, commit: &str) -> Result<String> {
-        let tree = format!("{commit}^{{tree}}");
-        let find = || self.git.text(["rev-parse", "--verify", &tree]);
-        Ok(self.once(tree.clone(), find)?.to_string())
+        if let Some(files) = self.known_files(commit) {
+            return Ok(files);
+        }
+        let files = self.git.text(["rev-parse", "--verify", &format!("{commit}^{{tree}}")])?;
+        self.note_files(commit, &files);
+        Ok(files)
+    }
+
+    pub(super) fn known_files(&self, commit: &str) -> Option<String> {
+        self.files.borrow().get(commit).cloned()
+    }
+
+    pub(super) fn note_files(&self, commit: &str, files: &str) {
+        let both = [commit, files].map(|id| (id.to_owned(), files.to_owned()));
+        self.files.borrow_mut().extend(both);
+    }
+
+    /// Looks up the tree objects of these commits in one call. Those of pruned commits stay unknown.
+    pub(super) fn learn_files<'a>(&self, commits: impl Iterator<Item = &'a str>) -> Result<()> {
+        let commits = BTreeSet::from_iter(commits.filter(|it| self.known_files(it).is_none()));
+        if commits.is_empty() {
+            return Ok(());
+        }
+        let input = String::from_iter(commits.iter().map(|commit| format!("{commit}^{{tree}}\n")));
+        let listed = self.git.clone().feed(&["cat-file", "--batch-check=%(objectname)"], &input)?;
+        for (commit, files) in
+            commits.iter().zip(listed.lines()).filter(|(_, it)| !it.contains(' '))
+        {
+            self.note_files(commit, files);
+        }
+        Ok(())
+    }
+
+    pub(super) fn merge_base(&self, one: &str, other: &str) -> Result<Option<Rc<str>>> {
+        Ok(Some(self.ask(&["merge-base", one, other])?).filter(|id| !id.is_empty()))
+    }
+
+    /// The task ids in the trailers of all commits since this Unix time, on any branch.
+    pub(crate) fn committed_tasks(&self, since: f64) -> Result<HashSet<String>> {
+        let (since, grep) = (format!("--max-age={since:.0}"), format!("--grep={TASK_TRAILER}"));
+        let log = self.ask(&["log", "--all", "--format=%B", &since, &grep, "--"])?;
+        let ids = log.lines().filter_map(|line| line.trim().strip_prefix(TASK_TRAILER));
+        Ok(ids.map(Into::into).collect())
     }
 
     pub(super) fn has(&self, commit: &str) -> Result<bool> {
-        if self.branches.values().any(|branch| *branch.tip == *commit) {
+        if self.known_files(commit).is_some() {
             return Ok(true);
         }
         let commit = format!("{commit}^{{commit}}");

@@ -1,32 +1,39 @@
 //! Moves the start of a reply to what the user has made of the earlier turns.
 
+use super::catch_up::CatchUp;
 use super::repository::Repository;
 use crate::domain::merge::Work;
 use crate::domain::remote::Continuation;
+use crate::domain::series::Uptake;
 use crate::domain::work::facts::Role;
 use crate::domain::work::ids::CommitId;
-use crate::domain::work::taken::{Offer, Uptake};
 use crate::worktree::Result;
 use crate::worktree::branch::marker;
 use crate::worktree::tree::Tree;
 
+/// Whether the next turn starts at the tip of the base branch, instead of continuing the work's branch.
+fn starts_fresh(uptake: &Uptake, role: Role) -> bool {
+    match uptake {
+        Uptake::Taken(..) => true,
+        // The user has asked to merge this work, so its repair must keep all of it.
+        Uptake::Reverted(_) => role != Role::Repair,
+        Uptake::Part(_) | Uptake::Open => false,
+    }
+}
+
 impl Repository {
-    /// The tip of the base branch, if the next turn starts there instead of continuing the work's branch.
-    fn fresh_start(&self, base_branch: &str, work: &Work, role: Role) -> Result<Option<CommitId>> {
+    /// What the user has done with the work, and the tip of the base branch.
+    fn uptake_before_turn(
+        &self,
+        base_branch: &str,
+        work: &Work,
+    ) -> Result<Option<(Uptake, CommitId)>> {
         // On an unborn branch, or without the work's commit, there is nothing to compare.
         if !self.has_base(base_branch)? || !self.has(&work.head)? {
             return Ok(None);
         }
         let target = self.target(base_branch)?;
-        let starts_fresh = match self.uptake(&target, work)? {
-            Uptake::Taken => true,
-            // The user has asked to merge this work, so its repair must keep all of it.
-            _ if role == Role::Repair => false,
-            Uptake::PartlyTaken => true,
-            Uptake::Reverted => target.offer(work) == Offer::Formerly,
-            Uptake::RebasedAway | Uptake::Untouched => false,
-        };
-        Ok(starts_fresh.then_some(target.base))
+        Ok(Some((self.uptake(&target, work)?, target.base)))
     }
 
     /// Where a reply to imported work would start in this repository, if that is not the end of the work.
@@ -36,10 +43,10 @@ impl Repository {
         imported: &Work,
     ) -> Result<Option<Continuation>> {
         let work = self.extended(imported)?;
-        let (base, head) = match self.fresh_start(base_branch, &work, Role::Reply)? {
-            Some(tip) => (tip.clone(), tip),
-            None if work.head == imported.head => return Ok(None),
-            None => (work.base, work.head),
+        let (base, head) = match self.uptake_before_turn(base_branch, &work)? {
+            Some((uptake, tip)) if starts_fresh(&uptake, Role::Reply) => (tip.clone(), tip),
+            _ if work.head == imported.head => return Ok(None),
+            _ => (work.base, work.head),
         };
         Ok(Some(Continuation {
             after: imported.head.to_string(),
@@ -50,22 +57,28 @@ impl Repository {
 }
 
 impl Tree {
-    /// Moves the tree of a reply or a repair to the tip of the base branch, if that has the session's earlier work.
+    /// Moves the tree of a reply or a repair to the tip of the base branch, if that has the session's earlier work. If it has only a
+    /// part, the turn keeps the rest, and must take in the base; this is returned then.
     pub(in crate::worktree) fn restart_if_taken(
         &mut self,
         base_branch: &str,
         earlier: &Work,
         role: Role,
-    ) -> Result<()> {
+    ) -> Result<Option<CatchUp>> {
         if earlier.branch.is_none() || *earlier.head != self.record.head {
-            return Ok(());
+            return Ok(None);
         }
         let _repository = self.lock_repository();
         let repository = Repository::of(self)?;
         let work = repository.extended(earlier)?;
-        let Some(base) = repository.fresh_start(base_branch, &work, role)? else { return Ok(()) };
-        self.record.base_name = base_branch.into();
-        self.move_to(&repository, &work, base.to_string(), base.to_string())
+        match repository.uptake_before_turn(base_branch, &work)? {
+            Some((Uptake::Part(_), _)) if role == Role::Reply => Ok(Some(CatchUp::Base)),
+            Some((uptake, base)) if starts_fresh(&uptake, role) => {
+                self.record.base_name = base_branch.into();
+                self.move_to(&repository, &work, base.to_string(), base.to_string()).map(|()| None)
+            }
+            _ => Ok(None),
+        }
     }
 
     /// Moves the tree of a reply in a worker's clone to where its submitter has left the session.

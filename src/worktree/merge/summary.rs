@@ -2,57 +2,47 @@
 
 use std::path::Path;
 
-use super::ledger::Target;
+use super::record::{Target, record_reference};
 use super::repository::Repository;
-use crate::domain::merge::{Checked, MERGED_PREFIX, Work, merged_branch};
+use crate::clock::{Clock, SystemClock};
+use crate::domain::merge::{Checked, MERGED_PREFIX, merged_branch};
+use crate::domain::series::{Hold, Step, Version, derive, latest_versions};
 use crate::domain::work::advice::Destination;
-use crate::domain::work::taken::Uptake;
+use crate::domain::work::ids::TaskId;
 use crate::domain::worktree::DiffStat;
 use crate::worktree::Result;
-use crate::worktree::diff::between;
+use crate::worktree::diff::compare;
 use crate::worktree::git::Git;
 use crate::worktree::mirror::for_user;
 use crate::worktree::origin::TIMEOUT;
 
 #[derive(Debug, Clone)]
 pub(crate) struct BranchSummary {
-    /// `None` if somebody else has moved the branch since its checks.
+    /// `None` if its tip has not been checked, as after a commit by hand.
     pub checked: Option<Checked>,
     pub stat: DiffStat,
     pub is_base_gone: bool,
-    pub misfit: Option<Misfit>,
+    /// Whether it must be rebuilt and checked before it can be taken.
+    pub is_due: bool,
+    /// Whether the base has moved since that check.
+    pub has_base_moved: bool,
     /// The work that it holds and the base lacks, oldest first.
-    pub offered: Vec<Work>,
-    /// The name of the last of them that the user has not taken a part of.
-    pub last_whole: Option<String>,
+    pub offered: Vec<Version>,
 }
 
-/// How a merged branch has fallen behind its base.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Misfit {
-    /// The base was rewritten, or has a part of the branch.
-    Outdated,
-    /// A rebase would drop a repair of a release before 0.8.0.
-    LegacyRepair,
-    Conflicts,
-    LacksNewCommits,
-}
-
-impl Misfit {
-    /// Whether the branch must be rebuilt before it can be taken.
-    pub fn needs_rebuild(self) -> bool {
-        self != Misfit::LacksNewCommits
-    }
+/// What a worker must do about a merged branch.
+#[derive(Debug, Default)]
+pub(crate) struct Upkeep {
+    /// The tasks whose results it offers, or may offer again by itself. Oldest first.
+    pub task_ids: Vec<TaskId>,
+    pub needs_rebuild: bool,
 }
 
 /// Where a base and its merged branch are.
 #[derive(Debug)]
 pub(crate) struct Tips {
-    /// It stays the same until one of them moves, or the merged branch is checked out or left.
+    /// It stays the same until one of them or the record changes, or the merged branch is checked out or left.
     pub listing: String,
-    /// `None` if the base is gone.
-    pub base: Option<String>,
-    pub is_checked_out: bool,
 }
 
 impl Tips {
@@ -61,17 +51,20 @@ impl Tips {
         let [base, merged] =
             [base_branch, &merged_branch(base_branch)].map(|name| format!("refs/heads/{name}"));
         let format = "--format=%(refname) %(objectname) %(if)%(worktreepath)%(then)used%(end)";
-        let listed =
-            Git::at(checkout).timeout(TIMEOUT).text(["for-each-ref", format, &base, &merged])?;
-        let of =
-            |name: &str| listed.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
-        let base = of(&base).and_then(|fields| fields.split(' ').next());
-        let merged = of(&merged).unwrap_or_default().trim_end();
-        Ok(Tips {
-            listing: format!("{} {merged}", base.unwrap_or_default()),
-            base: base.map(Into::into),
-            is_checked_out: merged.ends_with(" used"),
-        })
+        let record = record_reference(base_branch);
+        let listed = Git::at(checkout).timeout(TIMEOUT).text([
+            "for-each-ref",
+            format,
+            &base,
+            &merged,
+            &record,
+        ])?;
+        let of = |name: &String| {
+            listed.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))
+        };
+        let [base, merged, record] =
+            [&base, &merged, &record].map(|name| of(name).unwrap_or_default().trim_end());
+        Ok(Tips { listing: format!("{} {merged} {record}", base.trim_end_matches(" used")) })
     }
 }
 
@@ -85,37 +78,61 @@ pub(crate) struct Seat<'a> {
 
 impl Repository {
     pub(crate) fn summary(&self, target: &Target) -> Result<BranchSummary> {
-        let base = &target.base;
-        let tip = target.tip.as_ref().unwrap_or(base);
-        let mut offered = Vec::new();
-        let mut last_whole = None;
-        let mut has_part = false;
-        for work in target.works() {
-            match self.uptake_of_held(target, work)? {
-                Uptake::Taken => continue,
-                _ if self.is_in_gone_base(target, work)? => continue,
-                Uptake::PartlyTaken => has_part = true,
-                _ => last_whole = Some(work.name.clone()),
-            }
-            offered.push(work.clone());
-        }
-        let misfit = if target.lost_base.is_some() || has_part {
-            Some(Misfit::Outdated)
-        } else if self.has_legacy_repair(target)? {
-            Some(Misfit::LegacyRepair)
-        } else if self.is_ancestor(base, tip)? {
-            None
-        } else if self.can_merge && !self.merge(None, [base, tip])?.is_clean {
-            Some(Misfit::Conflicts)
-        } else {
-            Some(Misfit::LacksNewCommits)
+        let series = &target.series;
+        let tip = target.tip.as_ref().unwrap_or(&target.base);
+        let is_in_gone_base = |step: &&Step| {
+            let gone = target.gone_base.as_ref().and_then(|gone| gone.series.step(step.id));
+            gone.is_some_and(Step::is_taken)
         };
-        // Without its base, the branch would also count the commits of that.
-        let is_base_gone = self.is_base_gone(&target.base_branch)?;
-        let start = target.lost_base.as_ref().filter(|_| is_base_gone).unwrap_or(base);
-        let stat = between(&self.git, start, tip, 0)?.decoded().stat;
-        let checked = self.checked(target)?;
-        Ok(BranchSummary { checked, stat, is_base_gone, misfit, offered, last_whole })
+        let offered = latest_versions(series.offered().filter(|step| !is_in_gone_base(step)));
+        Ok(BranchSummary {
+            checked: series.checked.clone(),
+            stat: compare(&self.git, &self.fork_of(target)?, tip, 0)?.decoded().stat,
+            is_base_gone: self.is_base_gone(&target.base_branch)?,
+            is_due: target.is_due(),
+            has_base_moved: series.base != target.base,
+            offered: offered.into_iter().cloned().collect(),
+        })
+    }
+
+    /// Finds out whether a merged branch needs a rebuild. If no result is left that would need a check, this records what the base
+    /// has taken, and moves the branch there.
+    pub(crate) fn upkeep(&self, base_branch: &str) -> Result<Upkeep> {
+        if !self.branches.contains_key(base_branch) {
+            return Ok(Upkeep::default());
+        }
+        let mut target = self.target(base_branch)?;
+        let is_free = self.checked_out(&merged_branch(base_branch)).is_none();
+        let is_retry_due = target.series.is_retry_due;
+        let is_live = |step: &&Step| {
+            step.is_offered()
+                || step.hold().is_some_and(|it| is_retry_due || matches!(it, Hold::Conflict(_)))
+        };
+        let live = Vec::from_iter(target.series.steps.iter().filter(is_live));
+        let task_ids =
+            Vec::from_iter(latest_versions(live.iter().copied()).iter().map(|it| it.task.clone()));
+        let needs_rebuild = is_free && !task_ids.is_empty() && target.is_due();
+        if task_ids.is_empty()
+            && is_free
+            && target.tip.is_some()
+            && target.series.base != target.base
+        {
+            let now = SystemClock.now();
+            derive(&mut target.series, &target.base, self, now)?;
+            target.series.succeed(&target.offer, now);
+            target.series.checked = Some(Checked::Nothing);
+            self.store(base_branch, &target.series, now)?;
+        }
+        Ok(Upkeep { task_ids, needs_rebuild })
+    }
+
+    /// Says why a merged branch is not what its record lists, if it is not. The user's own changes count at the next rebuild.
+    pub(crate) fn fault_of(&self, base_branch: &str) -> Result<Option<String>> {
+        let tip = self.branches.get(&merged_branch(base_branch)).map(|branch| &branch.tip);
+        match self.stored_series(base_branch)? {
+            Some(series) if series.tip.as_ref() == tip => self.fault_in(&series, |_| true),
+            _ => Ok(None),
+        }
     }
 
     /// Whether a base was deleted or renamed. A tag or a remote branch is no local branch either, but is still there.

@@ -40,7 +40,7 @@ static PIPE: LazyLock<Regex> =
     LazyLock::new(|| regex(r#"[^|]\| *(tail|head|tee|cat)\b[^|&;)`"'\n]*$"#));
 
 /// The state of a tree at the start of its check.
-pub(in crate::worktree) struct Watch {
+pub(crate) struct Watch {
     tree: Listing,
     builds: Vec<Build>,
     since: SystemTime,

@@ -47,15 +47,12 @@ impl Listing {
         let path =
             |bytes: &[u8]| -> PathBuf { prefix.join(OsStr::from_bytes(bytes)).iter().collect() };
         let list = ["ls-files", "-z", "--others", "--directory"];
-        let new =
-            git.run(list.into_iter().chain(["--exclude-standard", "--no-empty-directory"]))?;
-        let new: BTreeSet<PathBuf> = fields(&new).map(|entry| path(entry.as_bytes())).collect();
+        let mut untracked = Vec::new();
         let mut submodules = Vec::new();
         for entry in fields(&git.run(list.into_iter().chain(["--stage", "-t"]))?) {
             let entry = entry.as_bytes();
-            if let Some(untracked) = entry.strip_prefix(b"? ").map(path) {
-                self.ignored.extend((!new.contains(&untracked)).then(|| untracked.clone()));
-                self.untracked.insert(untracked);
+            if let Some(bytes) = entry.strip_prefix(b"? ") {
+                untracked.push(path(bytes));
             } else if let Some(tracked) = entry.splitn(2, |byte| *byte == b'\t').nth(1).map(path) {
                 match entry.get(2..8) {
                     Some(b"160000") => submodules.push(tracked.clone()),
@@ -64,6 +61,13 @@ impl Listing {
                 }
                 self.tracked.insert(tracked);
             }
+        }
+        if !untracked.is_empty() {
+            let new =
+                git.run(list.into_iter().chain(["--exclude-standard", "--no-empty-directory"]))?;
+            let new: BTreeSet<PathBuf> = fields(&new).map(|entry| path(entry.as_bytes())).collect();
+            self.ignored.extend(untracked.iter().filter(|it| !new.contains(*it)).cloned());
+            self.untracked.extend(untracked);
         }
         self.submodules.extend_from_slice(&submodules);
         Ok(submodules)

@@ -33,7 +33,7 @@ use std::path::{Path, PathBuf};
 
 pub(crate) use changes::Role;
 pub use doubts::Caveat;
-pub(super) use doubts::Watch;
+pub(crate) use doubts::Watch;
 pub(super) use files::mark_unread;
 pub use manifests::lacks_packages;
 pub use propose::INSTALLED;

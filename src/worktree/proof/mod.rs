@@ -31,17 +31,19 @@ const MAX_LISTED: usize = 100;
 
 /// A file in a tree object.
 #[derive(Debug, Clone, PartialEq)]
-struct Entry {
+pub(crate) struct Entry {
     mode: String,
     id: String,
 }
 
-type Files = BTreeMap<OsString, Entry>;
+pub(crate) type Files = BTreeMap<OsString, Entry>;
 
-/// A piece of work and its base. Each method returns the id of a tree object.
+/// A piece of work and its base. Its methods put together the files of each experiment.
 pub(crate) struct Experiments {
     git: Git,
     base_commit: String,
+    /// The id of its tree object.
+    base_files: String,
     base: Files,
     work: Files,
     /// The changed files that belong to the tests.
@@ -59,6 +61,7 @@ impl Tree {
         let git = self.repository_git();
         let mut experiments = Experiments {
             base_commit: base.into(),
+            base_files: git.text(["rev-parse", "--verify", &format!("{base}^{{tree}}")])?,
             base: list(&git, base)?,
             work: list(&git, files)?,
             git,
@@ -144,8 +147,8 @@ impl Experiments {
         self.registered.iter().any(|(test, _)| test == path)
     }
 
-    pub(crate) fn base(&self) -> Result<String> {
-        self.git.text(["rev-parse", "--verify", &format!("{}^{{tree}}", self.base_commit)])
+    pub(crate) fn base(&self) -> &str {
+        &self.base_files
     }
 
     /// The work with the tests of the base. A new test stays if the build would fail without its file.
@@ -170,7 +173,7 @@ impl Experiments {
     }
 
     /// The work and the base, with a test that must fail in the same files. `None` if no file can take one.
-    pub(crate) fn planted(&self, check: &str) -> Result<Option<[String; 2]>> {
+    pub(crate) fn planted(&self, check: &str) -> Result<Option<[Files; 2]>> {
         let mut paths = Vec::from_iter(self.base.keys().filter(|it| self.work.contains_key(*it)));
         paths.retain(|path| planted::may_take_test(&path.to_string_lossy()));
         // A check that names a file may run no other.
@@ -179,25 +182,37 @@ impl Experiments {
         };
         let spread = paths.iter().copied().step_by(paths.len().div_ceil(MAX_PLANTED).max(1));
         let chosen = BTreeSet::from_iter(paths.iter().copied().filter(is_named).chain(spread));
-        let mut sources = Vec::new();
-        for path in chosen {
-            let texts = self.text(self.work.get(path))?.zip(self.text(self.base.get(path))?);
-            sources.extend(texts.map(|texts| (path, <[String; 2]>::from(texts))));
-        }
+        let entries = chosen.iter().flat_map(|path| [&self.work[*path], &self.base[*path]]);
+        let blobs =
+            self.git.blobs(entries.filter(|it| it.mode.starts_with("100")).map(|it| &*it.id))?;
+        let text = |entry: &Entry| {
+            let bytes = blobs.get(&entry.id).filter(|bytes| bytes.len() <= MAX_SOURCE_BYTES)?;
+            String::from_utf8(bytes.clone()).ok()
+        };
+        let source = |path: &'_ OsString| {
+            Some((path.clone(), [text(&self.work[path])?, text(&self.base[path])?]))
+        };
+        let sources = Vec::from_iter(chosen.into_iter().filter_map(source));
 
         for plant in [planted::as_test, planted::as_statement] {
-            let mut versions = [self.work.clone(), self.base.clone()];
+            let mut places = Vec::new();
+            let mut contents = Vec::new();
             for (number, (path, texts)) in sources.iter().enumerate() {
                 let planted = texts.each_ref().map(|it| plant(&path.to_string_lossy(), it, number));
                 let [Some(in_work), Some(in_base)] = planted else { continue };
-                for (files, text) in versions.iter_mut().zip([in_work, in_base]) {
-                    let id = self.git.store(text.as_bytes())?;
-                    files.entry((*path).clone()).and_modify(|entry| entry.id = id);
+                places.push(path);
+                contents.extend([in_work, in_base]);
+            }
+            let mut versions = [self.work.clone(), self.base.clone()];
+            for (path, ids) in
+                places.into_iter().zip(self.git.store_all(&contents)?.as_chunks::<2>().0)
+            {
+                for (files, id) in versions.iter_mut().zip(ids) {
+                    files.entry(path.clone()).and_modify(|entry| entry.id.clone_from(id));
                 }
             }
-            let [work, base] = &versions;
-            if *work != self.work {
-                return Ok(Some([self.write(work)?, self.write(base)?]));
+            if versions[0] != self.work {
+                return Ok(Some(versions));
             }
         }
         Ok(None)
@@ -205,12 +220,12 @@ impl Experiments {
 
     /// A commit with these files that is on no branch.
     pub(crate) fn commit(&self, files: &str) -> Result<String> {
-        if files == self.base()? {
+        if files == self.base_files {
             return Ok(self.base_commit.clone());
         }
         let commit =
             ["commit-tree", "--no-gpg-sign", "-p", &self.base_commit, "-m", "Experiment", files];
-        with_identity(self.git.clone()).text(commit)
+        with_identity(self.git.clone())?.text(commit)
     }
 
     /// `None` for anything but a regular file with source code.
@@ -220,16 +235,18 @@ impl Experiments {
         Ok(String::from_utf8(bytes).ok().filter(|text| text.len() <= MAX_SOURCE_BYTES))
     }
 
-    fn write(&self, files: &Files) -> Result<String> {
+    /// Returns the id of a tree object with these files.
+    pub(crate) fn write(&self, files: &Files) -> Result<String> {
         let mut entries = Vec::new();
         for (path, Entry { mode, id }) in files {
             entries.extend([format!("{mode} {id}\t").as_bytes(), path.as_bytes(), b"\0"].concat());
         }
         let input = OwnedFile::create(&entries)?;
+        // git takes a missing index for an empty one.
         let index = OwnedFile::create(b"")?;
+        std::fs::remove_file(index.path())?;
         let git = self.git.clone().variable("GIT_INDEX_FILE", index.path());
         let git = git.setting("core.splitIndex", "false").setting("core.sparseCheckout", "false");
-        git.run(["read-tree", "--empty"])?;
         let with_input = git.clone().holding(&Arc::new(File::open(input.path())?));
         with_input.run(["update-index", "-z", "--index-info"])?;
         // A partial clone lacks the files outside its sparse checkout.

@@ -23,8 +23,8 @@ use crate::guardian::LogStream;
 use crate::off_thread::off_thread;
 use crate::store::Lane;
 use crate::store::ops::{
-    AgentReport, CloseLimit, Discard, Outcome, Sequel, find_conversation, find_settings,
-    has_open_reply, list_limits,
+    AgentReport, CloseLimit, Discard, Outcome, Sequel, find_conversation, has_open_reply,
+    list_limits,
 };
 use crate::worktree::Record;
 
@@ -121,7 +121,7 @@ async fn after_merge(
         // Once the branch has moved, a cancel or a kill has come too late.
         Next::Finish => {
             sequel.merged = Some((candidate.commit.clone(), candidate.held.clone()));
-            if !request.is_revert && !request.is_rebuild && is_stacked(services, attempt).await {
+            if !request.is_revert && !request.is_rebuild {
                 sequel.watched = Some(request.task.clone());
             }
             let mut warnings = record.warnings.clone();
@@ -129,8 +129,9 @@ async fn after_merge(
                 let task_ids =
                     result_of(services, &work.tree_id).await.map(|result| result.task_ids);
                 let (work, at) = (work.clone(), services.clock.now());
+                let base = request.base_branch.clone();
                 let deleted =
-                    in_repository(&record.repository, move |it| it.discard(&work, at)).await;
+                    in_repository(&record.repository, move |it| it.discard(&work, &base, at)).await;
                 warnings
                     .extend(deleted.err().map(|error| format!("the task's branch stays: {error}")));
                 sequel.discard = task_ids.map(|task_ids| Discard { task_ids, at });
@@ -164,11 +165,6 @@ async fn after_merge(
         }
     };
     Some(sequel)
-}
-
-async fn is_stacked(services: &Services, attempt: &Attempt) -> bool {
-    let stored = services.read(|| find_settings(attempt.task_id.clone())).await;
-    stored.is_some_and(|stored| stored.settings.is_ok_and(|settings| settings.options.stack))
 }
 
 /// Whether the work has a session, in which the user has not replied meanwhile.

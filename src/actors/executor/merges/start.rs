@@ -4,7 +4,7 @@ use crate::actors::services::Services;
 use crate::client::merge::in_repository;
 use crate::domain::ending::EndedBy;
 use crate::domain::isolation::Isolation;
-use crate::domain::merge::{Candidate, MergeRequest, Neighbours, Verdict, Work};
+use crate::domain::merge::{Candidate, MergeRequest, Verdict, Work};
 use crate::domain::settings::TaskSettings;
 use crate::domain::stored_text::SPAWN_ERROR;
 use crate::domain::words::short_id;
@@ -15,10 +15,10 @@ use crate::launch::failure;
 use crate::launch::merge_check::MergeCheck;
 use crate::off_thread::off_thread;
 use crate::store::ops::{
-    StoredResult, description_of, find_settings, find_task, foundations, has_open_reply,
-    stored_results, watched_results, worktrees_of,
+    StoredResult, description_of, find_task, foundations, has_open_reply, pending_merges,
+    settings_of, stored_results, worktrees_of,
 };
-use crate::worktree::{BuildsOn, Foundation, Repository, Search, Session, WorktreeError};
+use crate::worktree::{BuildsOn, Foundation, Repository, Search, Session, Sought, WorktreeError};
 
 pub(super) async fn result_of(services: &Services, tree_id: &str) -> Option<StoredResult> {
     services.read(|| stored_results(Some(vec![tree_id.into()]))).await.pop()
@@ -53,7 +53,7 @@ pub(in crate::actors::executor) async fn session(
     })
 }
 
-/// Cancels a repair before it is paid for, if the user has merged its work meanwhile.
+/// Cancels a repair before it is paid for, if its work was taken meanwhile, or another repair has brought it back.
 pub(in crate::actors::executor) async fn check_needed(
     session: Option<&Session>,
     checkout: &str,
@@ -63,10 +63,14 @@ pub(in crate::actors::executor) async fn check_needed(
     let builds_on =
         if session.foundations.is_empty() { BuildsOn::Base } else { BuildsOn::OtherBranch };
     let locate = move |it: &Repository| {
-        it.locate(&it.target(&base_branch)?, &work, builds_on, Search::Always)
+        let sought = Sought { work, builds_on, search: Search::Always };
+        Ok(it.locate(&it.target(&base_branch)?, &[sought])?.pop().unwrap_or_default())
     };
     match in_repository(checkout, locate).await {
-        Ok(facts) if facts.location == Location::BaseBranch => {
+        Ok(facts)
+            if facts.location == Location::BaseBranch
+                || facts.location == Location::MergedBranch && facts.has_branch =>
+        {
             Err(LaunchFailure::Stopped(EndedBy::Cancel))
         }
         Ok(_) => Ok(()),
@@ -97,14 +101,17 @@ pub(in crate::actors::executor) async fn check_repository(
 /// Builds the commit that a merge proposes, and finds its checks. `path` is where git is looked up.
 pub(in crate::actors::executor) async fn plan(
     services: &Services,
-    request: MergeRequest,
+    mut request: MergeRequest,
     settings: &mut TaskSettings,
     path: Option<String>,
 ) -> Result<(Candidate, Vec<MergeCheck>), LaunchFailure> {
     let gone = |why: &str| LaunchFailure::Final(format!("{} {why}", request.name));
     let tree = services.read(|| worktrees_of(vec![request.task.clone()])).await.pop();
     let tree = tree.ok_or_else(|| gone("was removed"))?;
-    let latest = result_of(services, &tree.tree_id).await.ok_or_else(|| gone("was removed"))?.work;
+    let StoredResult { work: latest, is_discarded, .. } =
+        result_of(services, &tree.tree_id).await.ok_or_else(|| gone("was removed"))?;
+    // A discard may have come between the request and its turn.
+    request.is_restored |= is_discarded;
     let is_latest = *latest.task_id == request.task;
     let is_idle = is_latest && !services.read(|| has_open_reply(tree.tree_id.clone())).await;
     if request.is_revert && !is_idle {
@@ -125,40 +132,18 @@ pub(in crate::actors::executor) async fn plan(
             .read(|| description_of(work.task_id.to_string(), merged.map(ToString::to_string)))
             .await;
     }
-    let mut stacked = Vec::new();
-    if request.is_revert {
-        stacked.extend(services.read(watched_results).await.into_iter().map(|it| it.task_id));
-    }
+    let companions = companions_of(services, &request).await;
     let checkout = tree.repository.clone();
-    let options = settings.options.clone();
-    let build = move |companions| {
-        Repository::open(&checkout, path.as_deref())?.candidate(
-            request,
-            &work,
-            &foundations,
-            is_idle,
-            &options,
-            &Neighbours { stacked, companions },
-        )
+    let squashes = settings.options.squash;
+    let build = move || {
+        let repository = Repository::open(&checkout, path.as_deref())?;
+        // Commits after the task's own are the user's, and count when they ask.
+        let work =
+            if request.accepted.is_some() && is_idle { repository.extended(&work)? } else { work };
+        repository.candidate(request, work, &foundations, &companions, squashes)
     };
-    let candidate_with = |companions: Vec<Work>| {
-        let build = build.clone();
-        async move {
-            let built = off_thread(move || build(companions)).await.map_err(WorktreeError::from);
-            built.flatten().map_err(|error| failure(SPAWN_ERROR, &error))
-        }
-    };
-    let mut candidate = candidate_with(Vec::new()).await?;
-    let companions = companions_of(services, &candidate).await;
-    if !companions.is_empty() {
-        let joint = candidate_with(companions).await?;
-        let is_possible = joint.verdict.is_none() && !joint.companions.is_empty();
-        if is_possible && candidate.verdict.is_some() {
-            candidate = joint;
-        } else if is_possible {
-            candidate.with_companions = Some(Box::new(joint));
-        }
-    }
+    let built = off_thread(build).await.map_err(WorktreeError::from);
+    let mut candidate = built.flatten().map_err(|error| failure(SPAWN_ERROR, &error))?;
     if candidate.request.accepted.is_none()
         && !candidate.request.is_rebuild
         && let Some(id) = merged_original(services, &candidate).await
@@ -178,24 +163,26 @@ pub(in crate::actors::executor) async fn plan(
     Ok((candidate, checks))
 }
 
-/// Finds the other results in the merged branch that are waiting to be discarded.
+/// Finds the other results of the branch that wait to be discarded like this one, or to be restored.
 ///
-/// After a reply, two results can need each other, so a revert that fails alone removes these too. Their own reverts still run,
-/// and delete their branches.
-async fn companions_of(services: &Services, candidate: &Candidate) -> Vec<Work> {
-    let may_fail = matches!(candidate.verdict, None | Some(Verdict::Refused(_)));
-    if !candidate.request.is_revert || !may_fail {
+/// Results can need each other, so all of them change in one edit. Their own tasks still run, and deal with their branches.
+async fn companions_of(services: &Services, request: &MergeRequest) -> Vec<Work> {
+    if !request.is_revert && !request.is_restored {
         return Vec::new();
     }
-    let held = services.read(|| worktrees_of(candidate.held_before.clone())).await;
-    let mut tree_ids = Vec::from_iter(held.into_iter().map(|tree| tree.tree_id));
-    tree_ids.retain(|id| **id != *candidate.work.tree_id);
+    let pending = services.read(pending_merges).await.into_iter().filter_map(|merge| merge.request);
+    let is_alike = |other: &MergeRequest| {
+        other.limit == request.limit
+            && other.task != request.task
+            && [other.is_revert, other.is_restored]
+                == [request.is_revert, request.is_restored && !request.is_revert]
+    };
+    let task_ids = Vec::from_iter(pending.filter(is_alike).map(|other| other.task));
+    let trees = services.read(|| worktrees_of(task_ids.clone())).await;
+    let tree_ids = Vec::from_iter(trees.into_iter().map(|tree| tree.tree_id));
     let mut companions = Vec::new();
     for result in services.read(|| stored_results(Some(tree_ids.clone()))).await {
-        let is_unwanted = result.last_merge.is_some_and(|last| {
-            last.merge_request().is_some_and(|request| request.is_revert) && !last.has_ended()
-        });
-        if is_unwanted && !services.read(|| has_open_reply(result.tree.tree_id.clone())).await {
+        if !services.read(|| has_open_reply(result.tree.tree_id.clone())).await {
             companions.push(result.work);
         }
     }
@@ -223,9 +210,9 @@ async fn checks(
     let mut checks: Vec<(MergeCheck, Vec<String>)> = Vec::new();
     let mut has_isolated_work = false;
     let mut held = Vec::new();
+    let mut stored = services.read(|| settings_of(candidate.held.clone())).await;
     for id in &candidate.held {
-        let stored = services.read(|| find_settings(id.clone())).await;
-        held.push((id, stored.and_then(|stored| stored.settings.ok())));
+        held.push((id, stored.remove(id).and_then(|stored| stored.settings.ok())));
     }
     // A check without a setup needs the dependencies that other tasks add.
     let others = held.iter().filter(|(id, _)| !candidate.unchecked.contains(id));

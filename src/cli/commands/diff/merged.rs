@@ -28,12 +28,7 @@ use crate::view::merged_branch::{
 use crate::view::worktrees::{ChangedFile, Stat};
 
 impl Diff {
-    pub(super) async fn run_merged(
-        &self,
-        queue: &Queue,
-        limit: Option<usize>,
-        pager: Option<&Paging>,
-    ) -> Result<(), Failure> {
+    pub(super) async fn merged_branch(&self, queue: &Queue) -> Result<MergedBranch, Failure> {
         let branches = merged_branches(queue).await?;
         if branches.is_empty()
             && queue.recent_directories().await?.iter().any(|it| !Path::new(it).exists())
@@ -42,7 +37,16 @@ impl Diff {
                 "if this repository has moved, run `leasehold relocate --moved OLD NEW` to find its work",
             );
         }
-        let branch = choose(branches, self.task.as_deref())?;
+        choose(branches, self.task.as_deref())
+    }
+
+    pub(super) async fn run_merged(
+        &self,
+        queue: &Queue,
+        limit: Option<usize>,
+        pager: Option<&Paging>,
+    ) -> Result<(), Failure> {
+        let branch = self.merged_branch(queue).await?;
         if self.verify && !branch.can_be_taken {
             return Err(Failure::Refused(format!(
                 "{} cannot be taken: {}",

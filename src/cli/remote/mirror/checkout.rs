@@ -160,9 +160,7 @@ impl Checkout {
     fn ask_for_offer(&self, channel: &mut Channel, has_head: bool) -> io::Result<Offer> {
         let own =
             if self.has_repository() { self.main.references(&[])? } else { References::new() };
-        let tips = own.iter().filter(|(name, _)| name.starts_with(HEADS));
-        let tips = tips.map(|(_, commit)| commit.clone()).collect();
-        channel.ask(&Step::Offer { bases: received(&own), tips, has_head })
+        channel.ask(&Step::Offer { bases: received(&own), tips: Vec::new(), has_head })
     }
 
     /// Makes the laptop apply these changes, and returns its warnings.

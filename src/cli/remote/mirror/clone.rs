@@ -46,17 +46,14 @@ pub(crate) fn serve(
     let ignores_case = case::is_ignored(&repository.common_dir);
     loop {
         match channel.receive()? {
-            Step::Offer { bases, tips, has_head } => {
-                let made =
-                    references(&git, named.base.as_deref(), &bases, &tips).and_then(|offer| {
-                        let offer = Offer { ignores_case, ..offer };
-                        match has_head {
-                            true => {
-                                with_checkout(offer, &git, &repository.subdirectory, &named.inputs)
-                            }
-                            false => Ok(offer),
-                        }
-                    });
+            Step::Offer { bases, has_head, .. } => {
+                let made = references(&git, named.base.as_deref(), &bases).and_then(|offer| {
+                    let offer = Offer { ignores_case, has_series: true, ..offer };
+                    match has_head {
+                        true => with_checkout(offer, &git, &repository.subdirectory, &named.inputs),
+                        false => Ok(offer),
+                    }
+                });
                 channel.answer(&made)?;
                 offer = made?;
             }
@@ -109,13 +106,8 @@ pub(crate) fn leave_checkout(repository: &Repository, prefix: &str) -> io::Resul
     Ok(branches.len())
 }
 
-/// The references that the box needs. `known` are the user's as the box has them, and `tips` are its other commits.
-fn references(
-    git: &Repo,
-    base: Option<&str>,
-    known: &References,
-    tips: &[String],
-) -> io::Result<Offer> {
+/// The references that the box needs. `known` are the user's as the box has them.
+fn references(git: &Repo, base: Option<&str>, known: &References) -> io::Result<Offer> {
     let mut offer = Offer { head: git.head()?, branch: git.branch()?, ..Offer::default() };
     let resolve = |option, revision: &str| {
         let found = git.ask(&["rev-parse", option, "--verify", "--end-of-options", revision]);
@@ -134,11 +126,6 @@ fn references(
             offer.bases.insert(name, commit);
         }
     }
-    for (name, commit) in offer.bases.iter().filter(|(name, _)| name.starts_with(HEADS)) {
-        if known.get(name).is_some_and(|old| old != commit) {
-            offer.rebased.insert(name.clone(), before_rebases(git, name, tips)?);
-        }
-    }
     for (name, tip) in &offer.ours {
         if let Some(base) = name.strip_prefix(MERGED) {
             offer.published.extend(published(git, tip)?.map(|commit| (base.into(), commit)));
@@ -152,22 +139,6 @@ fn published(git: &Repo, tip: &str) -> io::Result<Option<String>> {
     let list = [&["rev-list", "--first-parent", tip, "--not"], &USERS_REFERENCES[..], &["--"]];
     let unpublished = git.run(&list.concat())?.lines().count();
     Ok(git.ask(&["rev-parse", "--quiet", "--verify", &format!("{tip}~{unpublished}")]))
-}
-
-/// The newest of the box's commits that a branch had before each rebase. With them the box tells dropped work from new work.
-fn before_rebases(git: &Repo, branch: &str, tips: &[String]) -> io::Result<Vec<String>> {
-    let log = ["log", "--walk-reflogs", "--no-show-signature", "-100", "--format=%H %gs"];
-    let log = git.ask(&[&log[..], &[branch, "--"]].concat()).unwrap_or_default();
-    let rebases =
-        log.lines().zip(log.lines().skip(1)).filter(|(new, _)| new.contains(" (finish): "));
-    let mut found = Vec::new();
-    for old in rebases.filter_map(|(_, old)| old.split(' ').next()).take(5) {
-        let tips = git.existing(&Vec::from_iter(tips.iter().filter(|it| is_id(it)).cloned()))?;
-        let tips = tips.iter().map(String::as_str);
-        let common = git.ask(&Vec::from_iter(["merge-base", "--all", old].into_iter().chain(tips)));
-        found.extend(common.unwrap_or_default().lines().map(Into::into));
-    }
-    Ok(found)
 }
 
 /// Adds what the box needs to check out `HEAD`.

@@ -34,6 +34,9 @@ const AGREED: &str = "refs/leasehold/agreed/";
 /// On the laptop: the box's version of a branch that could not be moved.
 const INCOMING: &str = "refs/leasehold/incoming/";
 
+/// The records of merged branches.
+const SERIES: &str = "refs/leasehold/series/";
+
 /// On the box: the user's references and `HEAD`, as they last came from a laptop.
 const RECEIVED: &str = "refs/leasehold/received/";
 
@@ -54,7 +57,7 @@ fn received(references: &References) -> References {
 
 /// Whether leasehold creates this reference, so that it goes both ways.
 fn is_ours(name: &str) -> bool {
-    let kept = ["discarded/", "set-aside/", "unresolved/"];
+    let kept = ["discarded/", "series/", "set-aside/", "unresolved/"];
     let is_kept = |rest: &str| kept.iter().any(|prefix| rest.starts_with(prefix));
     name.strip_prefix("refs/heads/leasehold").is_some_and(|rest| rest.starts_with(['/', '-']))
         || name.strip_prefix("refs/leasehold/").is_some_and(is_kept)
@@ -68,7 +71,8 @@ fn short(name: &str) -> &str {
 /// A request from the box to the laptop during one round.
 #[derive(Debug, Serialize, Deserialize)]
 enum Step {
-    /// Asks for the [`Offer`]. `bases` are the user's references as the box last received them, and `tips` are the box's branch tips.
+    /// Asks for the [`Offer`]. `bases` are the user's references as the box last received them. `tips` is empty, and part of the
+    /// protocol.
     Offer { bases: References, tips: Vec<String>, has_head: bool },
     /// Asks for offered commits, from the repository or from the submodule at this path.
     Commits(String),
@@ -91,11 +95,11 @@ struct Offer {
     /// Commits that a flag names.
     named: Vec<String>,
     ours: References,
+    /// Whether the laptop accepts the records of merged branches. Releases before 0.12.0 refuse those references.
+    has_series: bool,
     /// The references below [`AGREED`] and [`INCOMING`].
     notes: References,
-    /// For each branch, the box's commits that it had before a rebase.
-    rebased: BTreeMap<String, Vec<String>>,
-    /// For each merged branch by its base, its newest commit that a reference of the user has. A discard must not erase that.
+    /// For each merged branch by its base, its newest commit that a reference of the user has. The history up to there is never rewritten.
     published: References,
     /// Whether two references that differ only in case would share a file, as on macOS.
     ignores_case: bool,

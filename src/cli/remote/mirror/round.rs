@@ -4,16 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
+use leasehold::internal::PUBLISHED;
 use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::mirror::{LAPTOPS_HEAD, is_mirror};
-use leasehold::internal::{PUBLISHED, REBASED};
 
 use super::branches::{Base, Outcome, Winner, outcome, winner};
 use super::clone::incoming;
 use super::files::Copies;
 use super::memory::Memory;
 use super::repo::{Repo, set, swap};
-use super::{AGREED, Change, HEADS, Offer, RECEIVED, References, below, is_ours, received, short};
+use super::{
+    AGREED, Change, HEADS, Offer, RECEIVED, References, SERIES, below, is_ours, received, short,
+};
 use crate::cli::link::messages::digest;
 
 const HEAD: &str = "HEAD";
@@ -122,9 +124,6 @@ impl<'a> Round<'a> {
             Some(own) if offered.is_some() => self.protect(name, own.clone(), received.or(offered)),
             Some(_) => {}
         }
-        for commit in self.offer.rebased.get(name).into_iter().flatten() {
-            self.moves.insert(format!("{REBASED}{commit}/{}", short(name)), Some(commit.clone()));
-        }
     }
 
     /// Sends commits that were made on the box to the laptop, and says how to take or drop them.
@@ -145,7 +144,9 @@ impl<'a> Round<'a> {
 
     pub fn decide_ours(&mut self) {
         let names = self.offer.ours.keys().chain(self.own.keys()).chain(self.agreed.keys());
-        for name in BTreeSet::from_iter(names.filter(|name| is_ours(name))) {
+        let travels =
+            |name: &&String| is_ours(name) && (self.offer.has_series || !name.starts_with(SERIES));
+        for name in BTreeSet::from_iter(names.filter(travels)) {
             let [laptop, own, agreed] =
                 [&self.offer.ours, &self.own, &self.agreed].map(|side| side.get(name));
             let (name, old) = (name.clone(), laptop.cloned());
@@ -153,6 +154,10 @@ impl<'a> Round<'a> {
                 Winner::Laptop => drop(self.moves.insert(name, old)),
                 Winner::Server if laptop == own && laptop == agreed => {}
                 Winner::Server => self.changes.push(Change::Take { name, old, new: own.cloned() }),
+                // The record follows whatever becomes of the merged branch.
+                Winner::Neither if name.starts_with(SERIES) => {
+                    self.changes.push(Change::Take { name, old, new: own.cloned() });
+                }
                 Winner::Neither => {
                     self.changes.extend(own.cloned().map(|theirs| Change::Keep { name, theirs }));
                 }

@@ -1,0 +1,309 @@
+//! Finds what a piece of work has that its merged branch does not offer yet.
+//!
+//! A step holds only the work's own change. That starts after the code of others that the work has taken in, and after those of its
+//! earlier turns that have steps already.
+
+use super::record::Target;
+use super::repository::{Merged, Repository};
+use crate::domain::merge::{Work, merged_branch};
+use crate::domain::series::{Step, StepId, Uptake, Version, Wish};
+use crate::domain::work::ids::CommitId;
+use crate::worktree::Result;
+use crate::worktree::diff::fork_point;
+
+/// A task that the work builds on, through `--base-task`.
+#[derive(Debug, Clone)]
+pub(crate) struct Foundation {
+    pub work: Work,
+    pub is_discarded: bool,
+    pub needs_attention: bool,
+}
+
+/// The commits before and after a change.
+pub(super) type Change = [CommitId; 2];
+
+/// What must happen to a series so that it offers all of one version of a piece of work.
+#[derive(Debug, Default)]
+pub(super) struct Pending {
+    /// The held or discarded steps that come back as they are.
+    pub restored: Vec<StepId>,
+    /// The steps that the version makes obsolete.
+    pub replaced: Vec<StepId>,
+    /// The changes of earlier turns that need a new step: the base has only a part of them, or has reverted them.
+    pub again: Vec<Change>,
+    /// The change since its last step. Absent if this version has one.
+    pub own: Option<Change>,
+    /// All of these changes, oldest first.
+    pub changes: Vec<Change>,
+    /// The end of the last turn on its branch that the base has.
+    pub taken_turn: Option<CommitId>,
+}
+
+impl Repository {
+    pub(super) fn pending(&self, target: &Target, work: &Work) -> Result<Pending> {
+        let series = &target.series;
+        let steps = series.steps_of(&work.tree_id);
+        let mut pending = Pending::default();
+        let versions =
+            steps.iter().filter_map(|step| Some((*step, step.version_of(&work.tree_id)?)));
+        let versions = Vec::from_iter(versions);
+        if versions.last().is_some_and(|(_, last)| last.head == work.head) {
+            steps.iter().for_each(|step| pending.build_on(step));
+            return Ok(pending);
+        }
+
+        let start = self.taken_in(target, work)?;
+        let mut in_start = Vec::new();
+        let mut last_turn = None;
+        if !steps.is_empty() || !work.earlier.is_empty() {
+            in_start = self.turns_in(&start, &target.base, &work.tree_id)?;
+        }
+        for (commit, version) in &in_start {
+            let is_recorded =
+                series.steps.iter().flat_map(|it| &it.results).any(|it| it.head == version.head);
+            let earlier = work.earlier.iter().find(|it| it.head == version.head && !is_recorded);
+            if let Some((earlier, parent)) = earlier.zip(commit.parents.first())
+                && !matches!(self.sighting(target, earlier)?.uptake, Uptake::Taken(..))
+            {
+                pending.add_again([parent.clone(), commit.id.clone()]);
+            }
+        }
+        if steps.is_empty() && !work.earlier.is_empty() {
+            pending.taken_turn = self.sighting(target, work)?.taken_turn;
+            last_turn.clone_from(&pending.taken_turn);
+        }
+
+        let mut continued = Vec::new();
+        for (step, version) in versions {
+            let is_before_start = match step.uptake.commit() {
+                Some(commit) => self.is_ancestor_if_present(commit, &start)?,
+                None => false,
+            };
+            if is_before_start {
+                pending.replace(step);
+            } else if in_start.iter().any(|(_, turn)| turn.head == version.head) {
+                pending.build_on(step);
+            } else if self.continues(work, step, version)? {
+                continued.push(step);
+                last_turn = Some(version.head.clone());
+                if step.is_taken() {
+                    pending.taken_turn.clone_from(&last_turn);
+                }
+            } else {
+                pending.replace(step);
+            }
+        }
+        // If its last turn conflicts with the code that it has taken in, the resolution replaces that turn.
+        let joined = last_turn.map(|turn| self.join(&start, &turn)).transpose()?.flatten();
+        for step in continued {
+            match joined {
+                Some(_) => pending.build_on(step),
+                None => pending.replace(step),
+            }
+        }
+        let own = [joined.unwrap_or(start), work.head.clone()];
+        pending.changes.push(own.clone());
+        pending.own = Some(own);
+        Ok(pending)
+    }
+
+    /// Whether the work goes on from this earlier version. After an amend it does not, unless it is too late to replace that.
+    fn continues(&self, work: &Work, step: &Step, version: &Version) -> Result<bool> {
+        Ok(version.base == work.base
+            && self.has(&version.head)?
+            && (step.is_taken() || self.is_ancestor(&version.head, &work.head)?))
+    }
+
+    /// A commit with both histories. `None` if they conflict.
+    pub(super) fn join(&self, one: &CommitId, other: &CommitId) -> Result<Option<CommitId>> {
+        if self.is_ancestor(one, other)? {
+            return Ok(Some(other.clone()));
+        }
+        if self.is_ancestor(other, one)? {
+            return Ok(Some(one.clone()));
+        }
+        let merged = self.merge(None, [one, other])?;
+        let commit = || self.commit(&merged.files, &[one, other], "Base of a change");
+        Ok(merged.is_clean.then(commit).transpose()?.map(CommitId::new))
+    }
+
+    /// The code of others that the work has: its base, with what it has taken in since.
+    pub(super) fn taken_in(&self, target: &Target, work: &Work) -> Result<CommitId> {
+        // Most work is one commit.
+        if let [only] = &self.log(&work.head, &[&work.base])?[..]
+            && only.parents == [work.base.clone()]
+        {
+            self.note_files(&only.id, &only.files);
+            return Ok(work.base.clone());
+        }
+        self.code_of_others(work, &[&work.head], [&target.base_branch; 2]).map(CommitId::new)
+    }
+
+    /// The base of work, with what `heads` have taken in from the base branch, a base task or a merged branch. `known` is a
+    /// version of the work, and `bases` are the branch that it is meant for and the one that it has started from.
+    pub(super) fn code_of_others(
+        &self,
+        known: &Work,
+        heads: &[&str],
+        bases: [&str; 2],
+    ) -> Result<String> {
+        let series = self.stored_series(bases[0])?.unwrap_or_default();
+        let merged = merged_branch(bases[0]);
+        let names =
+            bases.into_iter().chain([&*merged]).filter(|it| known.branch.as_deref() != Some(it));
+        let branches =
+            names.filter_map(|name| Some((&*self.branches.get(name)?.tip, name == merged)));
+        let former =
+            series.former.iter().filter_map(|offer| Some((&*offer.links.last()?.commit, true)));
+
+        let mut start = fork_point(&self.git, &known.base, heads[0])?;
+        for (tip, is_merged) in branches.chain(former) {
+            let shared = self.ask(&[&["merge-base", tip], heads].concat())?;
+            if shared.is_empty() || self.is_ancestor(&shared, &start)? {
+                continue;
+            }
+            // Its own commits count until the user has their content.
+            let is_link = series.offers().flat_map(|it| &it.links).any(|it| *it.commit == *shared);
+            let own = self.log(&known.head, &[&known.base])?;
+            if !is_link
+                && own.iter().any(|commit| *commit.id == *shared)
+                && (is_merged || self.lacks(tip, &known.base, &shared)?)
+            {
+                continue;
+            }
+            if self.is_ancestor(&start, &shared)? {
+                start = shared.to_string();
+            } else if self.can_merge()? {
+                let sides = [start.as_str(), &shared];
+                start = self.commit(&self.merge(None, sides)?.files, &sides, "Base of a change")?;
+            }
+        }
+        Ok(start)
+    }
+
+    /// Whether reverting a change in `commit` would do nothing.
+    fn lacks(&self, commit: &str, from: &str, to: &str) -> Result<bool> {
+        if !self.can_merge()? {
+            return Ok(false);
+        }
+        let reverted = self.merge_exactly(to, [commit, from])?;
+        Ok(reverted.is_clean && reverted.files == self.files_of(commit)?)
+    }
+
+    /// The parts of the base tasks that must come with the work, oldest first. `foundations` has the nearest first.
+    pub(super) fn missing_foundations(
+        &self,
+        target: &Target,
+        work: &Work,
+        foundations: &[Foundation],
+    ) -> Result<Vec<Foundation>> {
+        let mut missing = Vec::new();
+        // Work that was merged before comes back alone.
+        if !target.series.steps_of(&work.tree_id).is_empty() {
+            return Ok(missing);
+        }
+        for foundation in foundations.iter().filter(|it| it.work.branch.is_some()) {
+            // It may have got replies and repairs since the work started.
+            let head = CommitId::new(fork_point(&self.git, &foundation.work.head, &work.head)?);
+            let base = CommitId::new(fork_point(&self.git, &foundation.work.base, &head)?);
+            let part = Work { base, head, ..foundation.work.clone() };
+            let mut is_there = false;
+            for step in target.series.steps_of(&part.tree_id) {
+                let head = step.version_of(&part.tree_id).map_or(&step.commit, |it| &it.head);
+                is_there |= (step.is_offered() || step.is_taken())
+                    && self.is_ancestor_if_present(&part.head, head)?;
+            }
+            if is_there || matches!(self.sighting(target, &part)?.uptake, Uptake::Taken(..)) {
+                break;
+            }
+            missing.insert(0, Foundation { work: part, ..foundation.clone() });
+        }
+        Ok(missing)
+    }
+
+    /// Applies changes to a tree object, also if they conflict. For an agent, they are the first side of each conflict.
+    pub(super) fn apply_all(&self, onto: &str, changes: &[Change]) -> Result<Merged> {
+        // Changes that follow each other are applied as one, so that a file gets only one set of conflict markers.
+        let mut parts: Vec<(&CommitId, String)> = Vec::new();
+        for [from, to] in changes {
+            if let Some((_, files)) = parts.last_mut() {
+                let merged = self.apply(files, from, to)?;
+                if merged.is_clean {
+                    *files = merged.files;
+                    continue;
+                }
+            }
+            parts.push((from, self.files_of(to)?));
+        }
+        let mut all = Merged::clean(self.files_of(onto)?);
+        for (from, files) in parts {
+            let merged = self.merge_closely(from, [&files, &all.files])?;
+            all.is_clean &= merged.is_clean;
+            all.stages.extend(merged.stages);
+            all.files = merged.files;
+        }
+        Ok(all)
+    }
+
+    /// Applies what is pending to `onto`, which has the offered steps of `target`. It first loses the steps that are replaced.
+    pub(super) fn apply_pending(
+        &self,
+        target: &Target,
+        onto: &str,
+        pending: &Pending,
+    ) -> Result<Merged> {
+        let mut files = self.files_of(onto)?;
+        for step in target.series.offered().rev().filter(|it| pending.replaced.contains(&it.id)) {
+            let without = self.apply_exactly(&files, &step.commit, &step.from)?;
+            if without.is_clean {
+                files = without.files;
+            }
+        }
+        self.apply_all(&files, &pending.changes)
+    }
+
+    /// Merges the base into the work. A squash has the content of earlier turns or of a base task without their commits, so git's own
+    /// merge base would be too early.
+    pub(super) fn merge_with_base(&self, target: &Target, work: &Work) -> Result<Merged> {
+        let base = &target.base;
+        let mut from = self.pending(target, work)?.taken_turn;
+        if from.is_none() && !self.is_ancestor(&work.base, base)? {
+            let merged =
+                self.merge_base(base, &work.base)?.map(|_| self.merge(None, [base, &work.base]));
+            let files = self.files_of(base)?;
+            let is_squashed = merged.transpose()?.is_none_or(|it| it.is_clean && it.files == files);
+            from = is_squashed.then(|| work.base.clone());
+        }
+        self.merge(from.as_deref(), [&work.head, base])
+    }
+}
+
+impl Pending {
+    /// The new version needs this step.
+    fn build_on(&mut self, step: &Step) {
+        let change = [step.from.clone(), step.commit.clone()];
+        match (&step.uptake, &step.wish) {
+            (Uptake::Taken(..), _) | (Uptake::Open, Wish::Offered) => {}
+            (Uptake::Open, _) => {
+                self.restored.push(step.id);
+                self.changes.push(change);
+            }
+            (Uptake::Part(_) | Uptake::Reverted(_), _) => {
+                self.replaced.push(step.id);
+                self.add_again(change);
+            }
+        }
+    }
+
+    /// The new version has this step's change too. A step that other work shares stays.
+    fn replace(&mut self, step: &Step) {
+        if !step.is_taken() && step.results.len() == 1 {
+            self.replaced.push(step.id);
+        }
+    }
+
+    fn add_again(&mut self, change: Change) {
+        self.changes.push(change.clone());
+        self.again.push(change);
+    }
+}
