@@ -367,7 +367,7 @@ async fn run(cli: &Cli) -> Result<ExitCode, Failure> {
         Verb::Why(verb) => boxed(|| verb.run(store)).await,
         Verb::List(verb) => boxed(|| verb.run(store)).await,
         Verb::Show(verb) => boxed(|| verb.run(store)).await,
-        Verb::Diff(verb) => boxed(|| verb.run(store, command)).await,
+        Verb::Diff(verb) => boxed(|| verb.run(store, configured)).await,
         Verb::Fetch(verb) => boxed(|| verb.run(store)).await,
         Verb::History(verb) => boxed(|| verb.run(store)).await,
         Verb::Steps(verb) => boxed(|| verb.run(store)).await,

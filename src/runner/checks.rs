@@ -118,7 +118,6 @@ impl Runner {
         let is_prepared = check.of.place.is_prepared;
         let wanted =
             ScriptTree { setup: check.setup.clone(), is_prepared, needs, ..ScriptTree::default() };
-        self.project = None;
         self.prepare_tree(tree, &wanted, Some(Instant::now() + SETUP_TIMEOUT))
     }
 

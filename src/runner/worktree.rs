@@ -92,6 +92,7 @@ impl Runner {
                 "cannot prepare the worktree: {error}; --no-prepare skips that"
             ))
         };
+        let earlier = self.project.take();
         let (is_new, setup) =
             (!tree.is_ready(), wanted.setup.as_ref().map(line_of).unwrap_or_default());
         if is_new {
@@ -103,8 +104,11 @@ impl Runner {
             tree.start_repair().map_err(failed)?;
         }
         if wanted.is_prepared {
-            let project =
-                tree.project(self.inherited.iter().cloned().collect(), wanted.needs.clone());
+            let project = tree.project(
+                self.inherited.iter().cloned().collect(),
+                wanted.needs.clone(),
+                earlier,
+            );
             let project = self.project.insert(project.map_err(unprepared)?);
             if is_new {
                 tree.furnish(project, wanted.is_agent).map_err(unprepared)?;

@@ -107,12 +107,12 @@ impl Tree {
         self.remove_stale_locks();
         self.undo_check();
         let git = self.git()?;
-        let Staged { mount_points, links, .. } = stage(&git, &self.path, &self.record)?;
+        let Staged { mount_points, links, changes, .. } = stage(&git, &self.path, &self.record)?;
         for mount_point in mount_points {
             fs::remove_file(self.path.join(mount_point))?;
         }
         self.note_links(links)?;
-        make_relative(&git, &self.path, &self.record)?;
+        make_relative(&git, &self.path, &changes)?;
         let files = git.text(["write-tree"])?;
         let parent = git.resolve("HEAD^{commit}")?.unwrap_or_else(|| self.record.head.clone());
         let mut undone = self.uncommit_links(&git, &parent)?;

@@ -228,6 +228,10 @@ impl Git {
 
     /// The git directory that all worktrees of the repository share.
     pub fn common_dir(&self) -> Result<PathBuf> {
+        settings::common_dir(self, &self.directory, || self.find_common_dir())
+    }
+
+    fn find_common_dir(&self) -> Result<PathBuf> {
         let output = self.run(["rev-parse", "--path-format=absolute", "--git-common-dir"])?;
         Some(PathBuf::from(OsStr::from_bytes(output.trim_ascii_end())))
             .filter(|path| path.is_absolute())

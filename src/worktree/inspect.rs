@@ -151,7 +151,7 @@ impl Tree {
             !has_work && self.record.begun.as_ref().is_some_and(|(_, begun)| begun == files);
         let is_reply =
             self.record.task_id != self.record.tree_id && self.record.open_merge().is_none();
-        let nested = self.nested_work(git)?;
+        let nested = self.nested_work(&inspection.unsaved, &inspection.snapshot.untracked)?;
         let is_unchanged = is_unchanged && nested.is_none();
         warnings.extend(nested.map(|names| {
             format!("its work in the nested repository {names} is not on the branch; to keep it, copy it from the kept worktree")

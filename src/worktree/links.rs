@@ -11,9 +11,10 @@ use super::git::{Git, fields};
 use super::tree::{ENVIRONMENT, Record, Tree};
 use crate::domain::paths::normalized;
 
-/// Puts the paths of new such links back to what the base has, in the index. Returns them.
-pub(super) fn unstage(git: &Git, tree: &Path, record: &Record) -> Result<Vec<OsString>> {
-    let links = harmful(git, tree, record, &staged(git, record)?)?;
+/// Puts the paths of new such links back to what the base has, in the index. Returns them, and the changes of the index.
+pub(super) fn unstage(git: &Git, tree: &Path, record: &Record) -> Result<(Vec<OsString>, Vec<u8>)> {
+    let changes = staged(git, record)?;
+    let links = harmful(git, tree, record, &changes)?;
     for link in &links {
         git.run(
             ["update-index", "--force-remove", "--"].map(OsStr::new).into_iter().chain([&**link]),
@@ -30,7 +31,8 @@ pub(super) fn unstage(git: &Git, tree: &Path, record: &Record) -> Result<Vec<OsS
             }
         }
     }
-    Ok(links)
+    let changes = if links.is_empty() { changes } else { staged(git, record)? };
+    Ok((links, changes))
 }
 
 fn staged(git: &Git, record: &Record) -> Result<Vec<u8>> {
@@ -49,8 +51,8 @@ fn changed_links(changes: &[u8]) -> impl Iterator<Item = (&str, &OsStr)> {
 }
 
 /// Makes the absolute links within the tree relative, since they would dangle after its removal.
-pub(super) fn make_relative(git: &Git, tree: &Path, record: &Record) -> Result<()> {
-    for (_, path) in changed_links(&staged(git, record)?) {
+pub(super) fn make_relative(git: &Git, tree: &Path, changes: &[u8]) -> Result<()> {
+    for (_, path) in changed_links(changes) {
         let (link, directory) = (tree.join(path), Path::new(path).with_file_name(""));
         let target = normalized(&fs::read_link(&link).unwrap_or_default());
         let Ok(target) = target.strip_prefix(tree) else { continue };

@@ -126,9 +126,13 @@ impl Trees {
         if let Some(newest) = newest.as_ref().filter(|_| !request.has_base_task) {
             tree.skip_to(newest)?;
         }
-        match tree.is_ready() && tree.record.candidate.is_none() {
-            true => tree.reopen(is_detached)?,
-            false => tree.create()?,
+        if tree.record.candidate.is_some() {
+            // Its runner checks out a commit only if a check must run.
+            tree.clear()?;
+        } else if tree.is_ready() {
+            tree.reopen(is_detached)?;
+        } else {
+            tree.create()?;
         }
         tree.set_base_branch();
         if let Some(session) = session.as_ref().filter(|_| !has_uncommitted) {
@@ -188,7 +192,8 @@ impl Trees {
 }
 
 impl Tree {
-    pub(super) fn create(&mut self) -> Result<()> {
+    /// Deletes the files of the tree, and notes that it is being created.
+    fn clear(&mut self) -> Result<()> {
         self.check_space()?;
         self.record.too_few_bytes = None;
         (self.record.stage, self.record.committed) = (Stage::Creating, None);
@@ -196,7 +201,11 @@ impl Tree {
         self.record.provided.clear();
         // From here on a sweep finds whatever this process leaves behind.
         self.save()?;
-        self.delete()?;
+        self.delete()
+    }
+
+    pub(super) fn create(&mut self) -> Result<()> {
+        self.clear()?;
         let _repository = self.lock_repository();
         let has_branch = self.record.candidate.is_none();
         if has_branch {

@@ -1,11 +1,11 @@
-//! The configuration of a repository, which nearly every use of git must know first.
+//! The place and the configuration of a repository, which nearly every use of git must know first.
 //!
 //! A task may change it at any time. So an answer is reused only while the repository's own files have the same content.
 
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -36,6 +36,31 @@ struct Sources {
 }
 
 static KNOWN: Mutex<Vec<(Sources, Instant, Arc<Settings>)>> = Mutex::new(Vec::new());
+
+/// The checkouts whose `.git` git has recently accepted as their repository.
+static ACCEPTED: Mutex<Vec<(PathBuf, Instant)>> = Mutex::new(Vec::new());
+
+/// `find` asks git for the common directory of `checkout`, unless the answer is known.
+pub(super) fn common_dir(
+    git: &Git,
+    checkout: &Path,
+    find: impl FnOnce() -> Result<PathBuf>,
+) -> Result<PathBuf> {
+    let own = checkout.join(".git");
+    let mut accepted = ACCEPTED.lock().unwrap_or_else(PoisonError::into_inner);
+    accepted.retain(|(_, at)| at.elapsed() < MAX_AGE);
+    let is_accepted =
+        git.own_value("GIT_DIR").is_none() && accepted.iter().any(|(it, _)| *it == own);
+    drop(accepted);
+    if is_accepted && own.join("HEAD").exists() {
+        return Ok(own);
+    }
+    let found = find()?;
+    if found == own {
+        ACCEPTED.lock().unwrap_or_else(PoisonError::into_inner).push((own, Instant::now()));
+    }
+    Ok(found)
+}
 
 /// `list` runs `git config -z --list`, unless the answer is known.
 pub(super) fn read(git: &Git, list: impl FnOnce() -> Result<Vec<u8>>) -> Result<Arc<Settings>> {

@@ -1,6 +1,6 @@
 //! Puts the files of a tree into an index.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
@@ -16,10 +16,15 @@ use crate::process::temp_file::OwnedFile;
 /// Far below the kernel's limit for a command line.
 const MAX_ARGUMENT_BYTES: usize = 100_000;
 
+/// The tags that `git ls-files -v` gives to the files in the index.
+const INDEXED: &[u8] = b"HhSsMm";
+
 /// What [`stage`] has left out.
 pub(super) struct Staged {
     pub mount_points: Vec<OsString>,
     pub links: Vec<OsString>,
+    /// The changes against the base, in git's raw format.
+    pub changes: Vec<u8>,
     /// git's list of the files that were new.
     untracked: Vec<u8>,
 }
@@ -55,38 +60,42 @@ impl Snapshot {
 pub(super) fn stage(git: &Git, tree: &Path, record: &Record) -> Result<Staged> {
     let included: HashSet<&OsStr> = record.included.iter().map(AsRef::as_ref).collect();
     let is_foreign = |path: &&OsStr| included.contains(path) || record.is_provided(path.as_ref());
-    let indexed = distrust_index(git, tree)?;
-    let changed = git.run(["ls-files", "-z", "--modified", "--deleted"])?;
-    let untracked = git.run(["ls-files", "-z", "--others", "--exclude-standard"])?;
+    let listed = distrust_index(git, tree)?;
+    let with_tag = |tags: &'static [u8]| with_tags(&listed, tags);
+    let untracked =
+        Vec::from_iter(with_tag(b"?").flat_map(|path| [path.as_bytes(), b"\0"]).flatten().copied());
     let (mount_points, new): (Vec<_>, Vec<_>) = fields(&untracked)
         .filter(|path| !path.as_bytes().ends_with(b"/") && !is_foreign(path))
         .partition(|path| is_mount_point(&tree.join(path)));
     // A file with a conflict may equal its only version in the index.
-    let unmerged = tagged(&indexed).filter(|(tag, _)| *tag == b'M').map(|(_, path)| path);
-    let mut changed: Vec<&OsStr> =
-        fields(&changed).chain(unmerged).filter(|path| !is_foreign(path)).collect();
-    changed.dedup();
+    let changed = BTreeSet::from_iter(with_tag(b"CRM").filter(|path| !is_foreign(path)));
     // git refuses to update a path whose directory has become a link, or a file that has become a directory.
     let (gone, changed): (Vec<_>, Vec<_>) =
         changed.into_iter().partition(|path| is_gone(tree, path.as_ref()));
-    let foreign = tagged(&indexed).map(|(_, path)| path).filter(is_foreign);
+    let foreign = with_tag(INDEXED).filter(is_foreign);
     update_index(git, "--force-remove", gone.into_iter().chain(foreign))?;
     update_index(git, "--add", changed.into_iter().chain(new))?;
     let mount_points = mount_points.into_iter().map(OsStr::to_owned).collect();
-    Ok(Staged { mount_points, links: links::unstage(git, tree, record)?, untracked })
+    let (links, changes) = links::unstage(git, tree, record)?;
+    Ok(Staged { mount_points, links, changes, untracked })
 }
 
-/// Rebuilds a lost index, and clears the flags with which git would overlook an edit. Returns the output of `ls-files -v`.
+/// Rebuilds a lost index, and clears the flags with which git would overlook an edit. Returns the output of `ls-files -v` for the
+/// indexed, the changed and the new files.
 fn distrust_index(git: &Git, tree: &Path) -> Result<Vec<u8>> {
-    let list = || git.run(["ls-files", "-z", "-v"]);
+    let which = ["--cached", "--modified", "--deleted", "--others", "--exclude-standard"];
+    let list = || git.run(["ls-files", "-z", "-v"].into_iter().chain(which));
     let mut listed = list().unwrap_or_default();
-    if listed.is_empty() && git.resolve("HEAD")?.is_some() {
-        git.run(["read-tree", "HEAD"])?;
+    if with_tags(&listed, INDEXED).next().is_none() {
+        if git.resolve("HEAD")?.is_some() {
+            git.run(["read-tree", "HEAD"])?;
+        }
         listed = list()?;
     }
-    let flagged = |tags: &'static [u8]| {
-        tagged(&listed).filter(|(tag, _)| tags.contains(tag)).map(|(_, path)| path)
-    };
+    let flagged = |tags: &'static [u8]| with_tags(&listed, tags);
+    if flagged(b"hsS").next().is_none() {
+        return Ok(listed);
+    }
     update_index(git, "--no-assume-unchanged", flagged(b"hs"))?;
     if flagged(b"Ss").next().is_some() {
         let is_sparse =
@@ -95,12 +104,12 @@ fn distrust_index(git: &Git, tree: &Path) -> Result<Vec<u8>> {
         let is_wanted = |path: &&OsStr| !is_sparse || tree.join(path).symlink_metadata().is_ok();
         update_index(git, "--no-skip-worktree", flagged(b"Ss").filter(is_wanted))?;
     }
-    Ok(listed)
+    list()
 }
 
-fn tagged(listed: &[u8]) -> impl Iterator<Item = (u8, &OsStr)> {
+fn with_tags<'a>(listed: &'a [u8], tags: &'a [u8]) -> impl Iterator<Item = &'a OsStr> {
     fields(listed).filter_map(|entry| match entry.as_bytes() {
-        [tag, b' ', path @ ..] => Some((*tag, OsStr::from_bytes(path))),
+        [tag, b' ', path @ ..] if tags.contains(tag) => Some(OsStr::from_bytes(path)),
         _ => None,
     })
 }

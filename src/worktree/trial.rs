@@ -78,7 +78,7 @@ impl Trial {
                 commands: commands.map(Into::into).into(),
                 ..Needs::default()
             };
-            let project = trial.project.insert(tree.project(own_variables(), needs)?);
+            let project = trial.project.insert(tree.project(own_variables(), needs, None)?);
             tree.furnish(project, false)?;
             project.is_installed = project.lends_packages();
             Ok::<_, WorktreeError>(trial)

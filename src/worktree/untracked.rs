@@ -198,9 +198,10 @@ impl Tree {
         listed(inputs.iter().map(|path| path.display()))
     }
 
-    /// Names the repositories inside the tree that have work of the task. A commit leaves their files out.
-    pub(super) fn nested_work(&self, git: &Git) -> Result<Option<String>> {
-        let new = self.new_entries(git)?;
+    /// Names the repositories inside the tree that have work of the task. A commit leaves their files out. `visible` is git's
+    /// list of the new files.
+    pub(super) fn nested_work(&self, unsaved: &Unsaved, visible: &[u8]) -> Result<Option<String>> {
+        let new = Vec::from_iter(unsaved.0.values().map(|(entry, _)| entry));
         let mut nested = BTreeSet::new();
 
         let submodules = new.iter().filter(|entry| entry.is_submodule).map(|entry| &entry.root);
@@ -215,8 +216,7 @@ impl Tree {
         }
 
         // git lists a repository as a directory, and all else as files.
-        let visible = git.run(["ls-files", "-z", "--others", "--exclude-standard"])?;
-        let repositories = fields(&visible).filter(|path| path.as_bytes().ends_with(b"/"));
+        let repositories = fields(visible).filter(|path| path.as_bytes().ends_with(b"/"));
         let repositories = repositories.map(|path| Path::new(path).components().as_path());
         let is_changed =
             |root: &&Path| new.iter().any(|it| it.path.starts_with(self.path.join(root)));

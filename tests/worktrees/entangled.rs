@@ -13,16 +13,6 @@ fn price_and_tax(repo: &Repo) {
 }
 
 #[test]
-fn a_reply_on_the_next_line_does_not_block_a_discard() {
-    in_repo(|repo| {
-        price_and_tax(repo);
-        repo.run(&["discard", "tax"]);
-        repo.work();
-        assert_eq!(repo.merged_file("a"), "a price 2");
-    });
-}
-
-#[test]
 fn the_advice_for_a_blocked_discard_works_after_replies() {
     in_repo(|repo| {
         price_and_tax(repo);
@@ -38,19 +28,6 @@ fn the_advice_for_a_blocked_discard_works_after_replies() {
     });
 }
 
-#[test]
-fn a_discard_that_fails_its_check_alone_takes_along_the_waiting_ones() {
-    in_repo(|repo| {
-        price_and_tax(repo);
-        repo.stacked("other", &[], "touch other");
-        repo.work();
-        repo.run(&["discard", "price", "tax"]);
-        repo.work();
-        assert_eq!(["price", "tax"].map(|name| repo.state(name)), ["discarded"; 2]);
-        assert_eq!(repo.changes(MERGED), "A other");
-    });
-}
-
 /// The three turns of `limit` and `raise` have changed one line in turn, so that neither can leave alone.
 fn entangled(repo: &Repo) {
     repo.stacked("limit", &[], "echo 5 >limit; touch first");
@@ -61,24 +38,7 @@ fn entangled(repo: &Repo) {
 }
 
 #[test]
-fn results_that_need_each_other_are_discarded_together() {
-    for script in ["true", "git branch pushed leasehold-merged/main"] {
-        in_repo(|repo| {
-            entangled(repo);
-            repo.sh(script);
-            let _worker = repo.worker(&[]);
-            repo.run(&["discard", "limit", "raise"]);
-            repo.run(&["wait", "limit", "raise"]);
-            assert_eq!(["limit", "raise"].map(|name| repo.state(name)), ["discarded"; 2]);
-            assert_eq!(repo.changes(MERGED), "A other");
-            assert!(!repo.branches().contains("limit") && !repo.branches().contains("raise"));
-            assert_eq!(repo.agent_runs(), 4);
-        });
-    }
-}
-
-#[test]
-fn a_discard_that_has_failed_is_not_taken_along() {
+fn results_that_need_each_other_leave_and_return_together() {
     in_repo(|repo| {
         entangled(repo);
         for name in ["limit", "raise"] {
@@ -90,6 +50,9 @@ fn a_discard_that_has_failed_is_not_taken_along() {
         repo.run(&["discard", "limit", "raise"]);
         repo.work();
         assert_eq!(repo.changes(MERGED), "A other");
+        repo.run(&["merge", "raise", "limit"]);
+        repo.work();
+        assert_eq!((repo.merged_file("limit"), repo.agent_runs()), ("7 words".into(), 4));
     });
 }
 

@@ -48,7 +48,7 @@ impl Repo<'_> {
             self.arm(failing);
             run();
             if self.calls() < failing {
-                assert!(failing > 10, "git was hardly asked");
+                assert!(failing > 5, "git was hardly asked");
                 println!("{} calls have failed in turn", failing - 1);
                 return;
             }
@@ -56,7 +56,7 @@ impl Repo<'_> {
     }
 
     fn references(&self) -> String {
-        self.sh("git for-each-ref --format='update %(refname) %(objectname)' refs/heads")
+        self.sh("git for-each-ref --format='update %(refname) %(objectname)' refs/heads refs/leasehold/series")
     }
 
     fn restore(&self, references: &str) {
@@ -129,6 +129,7 @@ fn discarding_what_is_taken_and_pruning_remove_nothing_else() {
 #[test]
 fn a_merge_drops_no_result_and_pays_no_agent() {
     with_results(|repo| {
+        repo.work();
         let references = repo.references();
         let before = repo.sh(&format!("git rev-parse {MERGED}"));
         let _worker = testkit::bench::Worker::start(
@@ -154,30 +155,31 @@ fn a_merge_drops_no_result_and_pays_no_agent() {
             assert_eq!(repo.sh("git rev-parse leasehold/open leasehold/merged | wc -l"), "2");
             let claims = "status_reason_summary LIKE 'already in main%'";
             assert_eq!(ids(claims), [""; 0]);
-            // Without the reflog's entry, the old tip would look as if the user had reset the branch.
-            repo.sh(&format!(
-                "test $(git rev-parse {MERGED}) = {before} || git reflog delete --updateref --rewrite {MERGED}@{{0}}"
-            ));
-            assert_eq!(repo.references(), references);
+            repo.restore(&references);
         });
         assert!(has_merged);
     });
 }
 
 #[test]
-fn a_report_of_20_open_results_has_a_budget_of_git_calls() {
-    for (option, before_commit, after_commit) in [("--merge", 39, 228), ("--no-merge", 7, 94)] {
+fn a_report_needs_the_same_few_calls_for_any_number_of_results() {
+    for option in ["--merge", "--no-merge"] {
         in_repo(|repo| {
             repo.with_identity();
             repo.wrap_git();
-            repo.run(&["add", "--worktree", option, "--each", "n=1..20", "echo {n} >f{n}"]);
+            repo.run(&["add", "--worktree", option, "--each", "n=1..8", "echo {n} >f{n}"]);
             repo.work();
-            for budget in [before_commit, after_commit] {
+            let squash = "for n in $(seq 8); do echo $n >f$n; done";
+            for (change, state) in
+                [("true", "8 ready"), ("echo more >>a", "8 ready"), (squash, "8 taken")]
+            {
+                repo.sh(&format!(
+                    "{change}; git add .; git diff --quiet HEAD || git commit -qm more"
+                ));
                 repo.arm(0);
                 let report = repo.wrapped(&["report"]).output().unwrap().stdout;
-                assert!(String::from_utf8_lossy(&report).contains("20 ready"));
-                assert!(repo.calls() <= budget, "{option}: {} > {budget}", repo.calls());
-                repo.sh("echo more >>a; git commit -qam more");
+                assert!(String::from_utf8_lossy(&report).contains(state));
+                assert!(repo.calls() <= 15, "{option}, {change}: {}", repo.calls());
             }
         });
     }

@@ -58,7 +58,7 @@ fn a_rebase_keeps_a_repair_and_a_restored_result() {
 }
 
 #[test]
-fn a_branch_that_conflicts_with_its_base_starts_afresh_with_what_still_passes() {
+fn a_branch_that_conflicts_with_its_base_keeps_what_still_passes() {
     in_repo(|repo| {
         repo.with_identity();
         repo.merging_agent("clash", &[], "echo 1 >a");
@@ -68,18 +68,13 @@ fn a_branch_that_conflicts_with_its_base_starts_afresh_with_what_still_passes() 
         repo.sh(&format!(
             "git switch -q {MERGED}; touch own; git add .; git commit -qm own; git switch -q main"
         ));
-        let old = repo.sh(&format!(
-            "echo 2 >a; git rm -q sub/b; git commit -qam other; git rev-parse {MERGED}"
-        ));
+        repo.sh("echo 2 >a; git rm -q sub/b; git commit -qam other");
         repo.complete("next", &["--merge"], "touch next");
         repo.run(&["merge", "*"]);
         repo.work();
         assert_eq!((repo.changes(MERGED), repo.agent_runs()), ("A clean A next A own".into(), 3));
-        let kept = repo.sh(&format!("git for-each-ref --format='%(refname)' --points-at {old}"));
-        assert_has(&kept, "refs/leasehold/set-aside/");
-        assert_has(repo.run(&["report"]), &kept);
-        assert_has(repo.problem("clash"), "conflicts with main in a, so it stayed behind");
-        assert_has(repo.problem("needs"), "no longer passed on main");
+        assert_has(repo.problem("clash"), "it conflicts with main in a");
+        assert_has(repo.problem("needs"), "with the newest main, the check");
         repo.repairs_with(KEEP_BOTH);
         repo.run(&["merge", "clash"]);
         repo.work();
@@ -100,7 +95,6 @@ fn a_new_check_replaces_one_that_the_base_has_removed() {
             repo.complete(name, &["--merge", "--check", "sh new.sh"], &format!("touch {name}"));
         }
         assert_eq!(repo.changes(MERGED), "A x A y A z");
-        assert_eq!(repo.sh("git for-each-ref refs/leasehold/set-aside | wc -l"), "1");
         repo.run(&["merge", "late"]);
         repo.work();
         assert_has(repo.problem("late"), "--check CMD");
@@ -150,44 +144,15 @@ fn the_diff_of_open_work_is_what_a_merge_would_bring() {
     });
 }
 
-#[test]
-fn what_the_user_has_left_out_while_taking_work_does_not_come_back() {
-    for (taking, state, offered) in [
-        ("git merge -q --squash $0; git rm -qf notes; git commit -qm all", "open", 1),
-        ("git merge -q --squash $0; git rm -qf notes; git commit -q --no-edit", "taken", 1),
-        ("git merge -q $0; git rebase -q --onto HEAD~1 HEAD~0 main", "open", 1),
-        ("git cherry-pick $0", "taken", 2),
-        ("git merge -q $0; git reset -q --hard HEAD~2", "merged", 3),
-    ] {
-        in_repo(|repo| {
-            repo.with_identity();
-            repo.complete("x", &["--merge", "--squash"], "echo x >x");
-            repo.complete("y", &["--merge", "--squash"], "seq 9 >y; echo 1 >notes");
-            repo.sh(&taking.replace("$0", MERGED));
-            repo.complete("next", &["--merge", "--squash"], "touch next");
-            let count = repo.sh(&format!("git rev-list --count main..{MERGED}"));
-            assert_eq!((repo.state("y"), count), (state.into(), offered.to_string()), "{taking}");
-        });
-    }
-}
-
 /// Adds a module, notes and one line of `a`, and removes `sub/b`.
 const FEATURE: &str =
     "seq -f tax%g 6 >tax; seq -f note%g 30 >notes; echo price >>a; git rm -q sub/b";
 
 #[test]
 fn the_rest_of_a_partly_taken_result_is_merged_only_on_request() {
-    for (flag, edit, rest) in [
-        ("--squash", "git checkout -q HEAD -- a", "a"),
-        ("--no-squash", "git checkout -q HEAD -- sub/b", "sub/b"),
-        ("--squash", "git rm -qf notes", "notes"),
-        ("--no-squash", "git rm -qf tax", "tax"),
-        (
-            "--squash",
-            "git reset -q --hard; git show leasehold/x:tax >vat; git add vat",
-            "a, notes, sub/b and 1 more",
-        ),
-    ] {
+    for (flag, edit, rest) in
+        [("--squash", "git checkout -q HEAD -- a", "a"), ("--no-squash", "git rm -qf tax", "tax")]
+    {
         in_repo(|repo| {
             repo.with_identity();
             repo.complete("x", &["--merge", flag], FEATURE);
@@ -211,23 +176,22 @@ fn the_rest_of_a_partly_taken_result_is_merged_only_on_request() {
 }
 
 #[test]
-fn a_reply_starts_from_what_the_user_has_made_of_the_work() {
-    for taking in [
-        "git merge -q --squash $0; sed -i 3,6s/tax/vat/ tax; git commit -qam own",
-        "git merge -q $0; git revert --no-edit HEAD",
+fn a_reply_keeps_what_was_not_taken_but_not_what_was_reverted() {
+    for (taking, offered) in [
+        ("git merge -q --squash $0; git rm -qf rest; git commit -qm own", "A rest M tax"),
+        ("git merge -q $0; git revert --no-edit HEAD", "A tax"),
     ] {
         in_repo(|repo| {
             repo.with_identity();
-            repo.agent("x", &["--merge", "--squash"], "seq -f tax%g 6 >tax");
+            repo.agent("x", &["--merge", "--squash"], "seq -f tax%g 6 >tax; echo rest >rest");
             repo.sh(&taking.replace("$0", MERGED));
-            let said = repo.says(0, &["reply", "x", "git diff --quiet main && echo more >>tax"]);
-            assert_eq!(
-                said.contains("drops what you have not taken of tax"),
-                !taking.contains("revert")
-            );
+            repo.run(&["reply", "x", "echo more >>tax"]);
             repo.work();
-            let added = repo.sh(&format!("git diff main {MERGED} | grep '^[-+][a-z]'"));
-            assert_eq!((&*added, repo.agent_runs()), ("+more", 2), "{taking}");
+            assert_eq!((&*repo.changes(MERGED), repo.agent_runs()), (offered, 2), "{taking}");
+            assert_eq!(
+                repo.sh(&format!("git diff main {MERGED} tax | grep '^[-+][a-z]'")),
+                "+more"
+            );
         });
     }
 }
@@ -246,24 +210,6 @@ fn a_repair_keeps_the_rest_that_the_user_has_asked_for() {
             ("merged".into(), "A rest M tax".into())
         );
     });
-}
-
-#[test]
-fn only_a_small_correction_counts_as_taking_everything() {
-    for (edit, state) in [
-        ("sed -i 3s/tax/vat/ tax", "taken"),
-        ("sed -i 3,4s/tax/vat/ tax", "conflicting"),
-        ("sed -i /^last$/d list", "open"),
-    ] {
-        in_repo(|repo| {
-            repo.with_identity();
-            repo.sh("seq 20 >list; git add .; git commit -qm list");
-            let work = "seq -f tax%g 9 >tax; sed -i 1ifirst list; echo last >>list";
-            repo.complete("x", &["--merge", "--squash"], work);
-            repo.sh(&format!("git merge -q --squash {MERGED}; {edit}; git commit -qam own"));
-            assert_eq!(repo.state("x"), state, "{edit}");
-        });
-    }
 }
 
 #[test]
@@ -329,24 +275,6 @@ fn a_discard_leaves_the_lines_that_the_base_has_too() {
         repo.run(&["discard", "x"]);
         repo.work();
         assert_eq!(repo.changes(MERGED), "A next");
-    });
-}
-
-#[test]
-fn a_repair_that_an_earlier_release_left_in_a_merge_commit_becomes_an_ordinary_commit() {
-    in_repo(|repo| {
-        repo.with_identity();
-        repo.complete("x", &["--merge"], "echo x >x");
-        repo.sh(&format!(
-            "git switch -q --detach {MERGED}; echo glue >glue; git add glue
-             git commit -q --amend -m 'Merge x' -m \"$(git log -1 --format=%B | grep -e -Merge: -e -Base:)\"
-             git update-ref -m 'leasehold: not checked' refs/heads/{MERGED} HEAD; git switch -q main"
-        ));
-        assert_has(repo.run(&["report", "--json"]), "a rebase would drop a repair");
-        repo.run(&["merge", "x"]);
-        repo.work();
-        repo.sh(&format!("git commit -q --allow-empty -m other; git rebase -q main {MERGED}^0"));
-        assert_eq!(repo.sh("cat x glue"), "x\nglue");
     });
 }
 

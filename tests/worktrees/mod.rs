@@ -31,6 +31,7 @@ mod projects;
 mod reviewing;
 mod sandboxes;
 mod screens;
+mod series;
 mod stacking;
 mod states;
 pub(crate) mod support;

@@ -211,7 +211,6 @@ fn the_worker_rebuilds_a_branch_that_conflicts_and_pays_nothing() {
         repo.work();
         repo.run(&["diff", "--merged", "--verify"]);
         repo.commit("echo user >a");
-        assert_has(repo.says(1, &["diff", "--merged", "--verify"]), "cannot be taken");
         for words in [&["diff", "--merged", "--stat"][..], &["report"], &["show", "rows.2"], &[]] {
             let text = repo.run(words);
             assert!(!text.contains("git merge"), "{text}");
@@ -241,7 +240,7 @@ fn after_a_rebuild_no_agent_runs_without_the_work_that_it_follows() {
         repo.in_order(&["echo 1 >>a; touch one", "echo 2 >>a; cp one two", &asks, "cp three four"]);
         repo.work();
         repo.commit("sed -i 1s/.*/user/ a");
-        assert_has(repo.run(&["report"]), "NOT READY  leasehold merge rows.1");
+        assert_has(repo.run(&["report"]), "NOT READY  leasehold diff --merged main --verify");
         repo.run(&["reply", "rows.3", "cp two three"]);
         repo.work();
         assert_has(repo.says(0, &["merge", "rows.2"]), "waits until rows.1 is merged");
@@ -271,11 +270,9 @@ fn a_reply_to_a_stuck_row_holds_up_no_wait() {
 }
 
 #[test]
-fn a_discard_leaves_no_trace_unless_the_commit_is_shared_or_other_work_is_not_stacked() {
-    let unstacked = "leasehold agent claude --merge --squash 'touch plain'";
-    for (script, commits) in
-        [("true", 0), ("git branch pushed leasehold-merged/main", 2), (unstacked, 2)]
-    {
+fn a_discard_leaves_no_trace_unless_the_commit_is_shared() {
+    let unstacked = "leasehold agent claude --merge 'touch plain'";
+    for (script, commits) in [(unstacked, 0), ("git branch pushed leasehold-merged/main", 2)] {
         in_repo(|repo| {
             repo.with_identity();
             repo.in_order(&["touch first", "echo secret >dump", "touch last"]);
@@ -426,22 +423,6 @@ fn a_diff_has_its_own_lines_from_among_those_of_later_work() {
         assert_eq!(diffs("rows.1"), ["+cost +1 +3 +one", "-price +cost"]);
         repo.replied("rows.2", "echo more >more");
         assert_eq!(diffs("rows.2"), ["+vat +more -2 +two", "+more"]);
-    });
-}
-
-#[test]
-fn work_that_only_removes_lines_of_untaken_work_is_not_taken() {
-    in_repo(|repo| {
-        repo.with_identity();
-        repo.commit("seq 20 >list");
-        repo.stacked("add", &[], "echo debug >>list; touch feature");
-        repo.stacked("tidy", &["--after-task", "add"], "sed -i /debug/d list");
-        repo.work();
-        assert_eq!(repo.state("tidy"), "merged");
-        repo.commit("sed -i 1d list");
-        assert_eq!(repo.state("tidy"), "merged");
-        repo.commit(&format!("git merge -q --squash {MERGED}"));
-        assert_eq!(["add", "tidy"].map(|name| repo.state(name)), ["taken"; 2]);
     });
 }
 

@@ -16,7 +16,8 @@ use super::support::{MERGED, Repo};
 use super::views::{items, text};
 use crate::serve::client::Server;
 
-const CHECK: &str = "git log -1 --format=%T >>~/passed";
+/// Notes the files that it has seen.
+const CHECK: &str = "(export GIT_INDEX_FILE=~/index-$$; git add -A; git write-tree >>~/passed)";
 /// Both sides of a conflict may include a line that one of them has removed.
 const DROP_REMOVED: &str = "for n in $(grep '[0-9]' a); do test -e f$n || sed -i /^$n$/d a; done";
 
@@ -45,12 +46,6 @@ fn script(n: usize) -> String {
     format!("echo {n} | tee -a {shared} ~/paid-$PROJECT; seq -f {n}.%g 5 >f{n}")
 }
 
-/// The line of an item for `todo`. It fails without the item before it, if that is from the same night.
-fn dependent_item(bullet: &str, n: usize, needed: Option<usize>) -> String {
-    let guard = needed.map_or_else(String::new, |needed| format!("test -e f{needed} || exit; "));
-    format!("{bullet} ; {guard}{}\n", script(n))
-}
-
 struct Project<'a> {
     repo: Repo<'a>,
     name: &'static str,
@@ -67,6 +62,10 @@ struct Project<'a> {
     open_days: usize,
     /// The item that each one needs.
     needs: BTreeMap<usize, usize>,
+    /// The taken item that each one removes again.
+    undone: BTreeMap<usize, usize>,
+    /// What the open pull request has.
+    requested: Files,
 }
 
 impl Project<'_> {
@@ -104,8 +103,10 @@ impl Project<'_> {
     fn work(&self) {
         self.repo.work_in_order();
         self.assert_files(MERGED, &self.merged);
-        let unchecked = format!("git log -g --format=%T {MERGED} | grep -vxFf ~/passed || true");
-        assert_eq!(self.repo.sh(&unchecked), "");
+        let is_checked = format!(
+            "git diff --quiet main {MERGED} || git log -1 --format=%T {MERGED} | grep -xFf ~/passed"
+        );
+        self.repo.sh(&is_checked);
     }
 
     /// Asks the lists about everything, and the other views about one task.
@@ -116,9 +117,28 @@ impl Project<'_> {
         let mut ready = self.repo.ready(&report);
         ready.retain(|name| name.starts_with("todo."));
         assert_eq!(ready, untaken, "{}", self.repo.run(&["report"]));
+        self.assert_merge_is_as_listed(&report);
         if let Some(index) = dice.pick(0..tasks.len()) {
             self.repo.assert_views_agree(server, &tasks[index]);
         }
+    }
+
+    /// If the report advises `git merge`, that changes the files of the listed results, and no others.
+    fn assert_merge_is_as_listed(&self, report: &serde_json::Value) {
+        let is_own = |it: &&serde_json::Value| it["repository"] == self.repo.root.to_str().unwrap();
+        let branch = items(&report["merged_branches"]).iter().find(is_own);
+        let Some(branch) = branch.filter(|it| it["can_be_taken"] == true) else { return };
+        let names = items(&branch["results"]).iter().map(|result| text(&result["name"]));
+        let listed = names.filter_map(|name| name.strip_prefix("todo.")?.parse::<usize>().ok());
+        let mut expected = self.main.clone();
+        for n in listed {
+            expected.insert(n, self.merged[&n].clone());
+            expected.retain(|other, _| self.undone.get(&n) != Some(other));
+        }
+        self.assert_files(
+            &self.repo.sh(&format!("git merge-tree --write-tree main {MERGED}")),
+            &expected,
+        );
     }
 
     /// Work beside the list goes wrong. Its files are not part of the model.
@@ -162,6 +182,18 @@ impl Project<'_> {
         self.repo.work_in_order();
     }
 
+    /// The line of an item for `todo`. It fails without the item before it, if that is from the same night.
+    fn item(&self, bullet: &str, n: usize) -> String {
+        let guard = self.needs.get(&n).map(|needed| format!("test -e f{needed} || exit; "));
+        let undo = self.undone.get(&n).map(|old| format!("rm f{old}; sed -i /^{old}$/d a; "));
+        format!(
+            "{bullet} ; {}{}{}\n",
+            guard.unwrap_or_default(),
+            undo.unwrap_or_default(),
+            script(n)
+        )
+    }
+
     fn add_item(&mut self) {
         self.items += 1;
         let lines = (1..=5).map(|line| format!("{}.{line}", self.items));
@@ -187,7 +219,7 @@ impl Project<'_> {
         let mut list = String::new();
         for n in (1..=self.items).filter(|n| !self.withdrawn.contains(n)) {
             if let Some(bullet) = ["* [x]", "* [ ]"].get(dice.roll(3)) {
-                list += &dependent_item(bullet, n, self.needs.get(&n).copied());
+                list += &self.item(bullet, n);
             }
         }
         let project = format!("--env=PROJECT={}", self.name);
@@ -198,12 +230,19 @@ impl Project<'_> {
             if dice.roll(3) == 0 {
                 self.items += 1;
                 self.withdrawn.push(self.items);
-                self.todo(&(list.clone() + &dependent_item("1. [ ]", self.items, None)), &options);
-                list += &dependent_item("1. [x]", self.items, None).repeat(dice.roll(2));
+                self.todo(&(list.clone() + &self.item("1. [ ]", self.items)), &options);
+                list += &self.item("1. [x]", self.items).repeat(dice.roll(2));
             }
             self.add_item();
             self.needs.extend(previous.map(|needed| (self.items, needed)));
-            list += &dependent_item("1. [ ]", self.items, previous.replace(self.items));
+            let is_settled = |n: &usize| self.merged.get(n) == self.main.get(n);
+            let old = dice.pick(self.main.keys().copied().filter(is_settled));
+            if let Some(old) = old.filter(|_| dice.roll(3) == 0) {
+                self.undone.insert(self.items, old);
+                self.merged.remove(&old);
+            }
+            list += &self.item("1. [ ]", self.items);
+            previous = Some(self.items);
         }
         self.todo(&list, &options);
         self.run(&["resume", "--all"]);
@@ -231,7 +270,9 @@ impl Project<'_> {
 
     fn review(&mut self, dice: &mut Dice) {
         let project = format!("--env=PROJECT={}", self.name);
-        let untaken = self.merged.keys().copied().filter(|n| !self.main.contains_key(n));
+        let is_plain = |n: &usize| !self.undone.contains_key(n);
+        let untaken =
+            self.merged.keys().copied().filter(|n| !self.main.contains_key(n) && is_plain(n));
         let stored = self.merged.keys().copied().filter(|n| !self.pruned.contains(n));
         match dice.roll(4) {
             0 | 1 if let Some(n) = dice.pick(self.discarded.keys().copied()) => {
@@ -239,7 +280,19 @@ impl Project<'_> {
                 self.merged.extend(self.discarded.remove_entry(&n));
             }
             1..=2 if let Some(n) = dice.pick(untaken) => {
-                self.run(&["discard", &format!("todo.{n}"), &project]);
+                let name = format!("todo.{n}");
+                if dice.roll(2) == 0 {
+                    self.run(&["discard", &name, &project]);
+                } else {
+                    // Either request may win, or be refused.
+                    let verbs = ["discard", "merge"]
+                        .map(|verb| self.repo.program(&[verb, &name, &project]).spawn());
+                    verbs.into_iter().for_each(|child| drop(child.unwrap().wait()));
+                    self.repo.work_in_order();
+                    if self.repo.state(&name) == "merged" {
+                        return self.work();
+                    }
+                }
                 self.discarded.extend(self.merged.remove_entry(&n));
             }
             3 if let Some(n) = dice.pick(stored) => {
@@ -262,9 +315,22 @@ impl Project<'_> {
             self.open_days = 2 + dice.roll(2);
             self.run(&["diff", "--merged", "--verify"]);
             self.git(&format!("git update-ref {PULL_REQUEST} {MERGED}"));
+            self.requested.clone_from(&self.merged);
         }
         if self.open_days > 0 {
             self.open_days -= 1;
+            // It is squashed as it was, also with the items that were discarded meanwhile.
+            if self.open_days == 0 {
+                self.discarded.retain(|n, _| !self.requested.contains_key(n));
+                let is_undone = |n: &usize| self.undone.values().any(|old| old == n);
+                for (n, lines) in self.requested.iter().filter(|(n, _)| !is_undone(n)) {
+                    self.merged.entry(*n).or_insert_with(|| lines.clone());
+                }
+                self.main.clone_from(&self.requested);
+                self.git(&format!(
+                    "git merge -q --squash {PULL_REQUEST}; git commit -qm night --allow-empty"
+                ));
+            }
             return;
         }
         let Some(n) = dice.pick(self.merged.keys().copied().filter(|n| !self.main.contains_key(n)))
@@ -295,7 +361,7 @@ impl Project<'_> {
 
     fn day(&mut self, dice: &mut Dice) {
         let settled = self.main.keys().copied().filter(|n| self.merged.get(n) == self.main.get(n));
-        if let Some(n) = dice.pick(settled).filter(|_| dice.roll(4) == 0) {
+        if let Some(n) = dice.pick(settled).filter(|_| dice.roll(4) == 0 && self.open_days == 0) {
             self.main.remove(&n);
             self.merged.remove(&n);
             self.git(&format!("git rm -q f{n}; sed -i '/^{n}$/d' a; git commit -qam 'Revert {n}'"));
@@ -335,6 +401,8 @@ fn play<const N: usize>(seed: u64, names: [&'static str; N]) {
                 withdrawn: Vec::new(),
                 open_days: 0,
                 needs: BTreeMap::new(),
+                undone: BTreeMap::new(),
+                requested: Files::new(),
             }
         });
         // A page shows a state as unknown if git is slow, and the views would then disagree.
@@ -356,17 +424,14 @@ fn play<const N: usize>(seed: u64, names: [&'static str; N]) {
                 Project::day,
             ] {
                 step(project, dice);
-                if project.name == STACK {
-                    // Otherwise a rebuild could begin between two views.
-                    project.repo.work_in_order();
-                }
+                // Otherwise a rebuild could begin between two views.
+                project.repo.work_in_order();
                 project.look(&server, dice);
             }
             if dice.roll(5) == 0 {
                 project.run(&["prune"]);
                 for project in others.iter_mut().chain([project]) {
                     project.pruned.extend(project.main.keys());
-                    project.discarded.clear();
                 }
             }
             assert_eq!(references(others), untouched);

@@ -109,7 +109,7 @@ impl Diff {
     pub(crate) async fn run(
         &self,
         store: &StoreOption,
-        command: &clap::Command,
+        configured: impl FnOnce() -> Result<clap::Command, Failure>,
     ) -> Result<(), Failure> {
         let queue = abridged(&store.read()?);
         let pager = (!self.no_pager && !self.json).then(Paging::if_wanted).flatten();
@@ -128,7 +128,7 @@ impl Diff {
             if self.verify {
                 let branch = self.merged_branch(&queue).await?;
                 if !branch.can_be_taken {
-                    due_check::run(&branch, store, &self.state, command).await?;
+                    due_check::run(&branch, store, &self.state, &configured()?).await?;
                 }
             }
             return self.run_merged(&queue, limit, pager.as_ref()).await;

@@ -65,7 +65,9 @@ impl Record {
         }
         // The task may have switched to a branch without commits.
         let Some(head) = git.resolve("HEAD")? else { return Ok(self.base.clone()) };
-        if head == self.base && git.resolve("MERGE_HEAD")?.is_none() {
+        let is_merging =
+            git.own_value("GIT_DIR").is_some_and(|it| Path::new(&it).join("MERGE_HEAD").exists());
+        if head == self.base && !is_merging {
             return Ok(head);
         }
         let Some((repository, start)) = self.code_of_others(git, &self.head, "HEAD")? else {

@@ -6,6 +6,7 @@ use std::ops::Bound;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
+use std::time::{Duration, Instant};
 
 use super::files;
 use crate::worktree::Result;
@@ -23,6 +24,7 @@ pub(super) struct Listing {
     pub untracked: BTreeSet<PathBuf>,
     /// Those of them in which everything is ignored.
     pub ignored: BTreeSet<PathBuf>,
+    pub(super) listed_at: Option<Instant>,
 }
 
 impl Listing {
@@ -34,6 +36,7 @@ impl Listing {
 
     pub fn with_submodules(git: &dyn Fn(&Path) -> Git, root: &Path) -> Result<Listing> {
         let mut listing = Listing { root: root.into(), ..Listing::default() };
+        listing.listed_at = Some(Instant::now());
         let mut repositories = vec![PathBuf::new()];
         while let Some(prefix) = repositories.pop() {
             let submodules = listing.add(&git(&root.join(&prefix)), &prefix)?.into_iter();
@@ -71,6 +74,11 @@ impl Listing {
         }
         self.submodules.extend_from_slice(&submodules);
         Ok(submodules)
+    }
+
+    /// Whether it can stand in for a new listing. Quick checks follow each other within this time.
+    pub fn is_recent(&self) -> bool {
+        self.listed_at.is_some_and(|at| at.elapsed() < Duration::from_secs(10))
     }
 
     pub fn is_ignored(&self, path: &Path) -> bool {

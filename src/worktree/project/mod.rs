@@ -137,13 +137,13 @@ pub(crate) struct Project {
 
 impl Project {
     fn survey(
-        git: &dyn Fn(&Path) -> Git,
-        [checkout, tree, subdirectory]: [&Path; 3],
+        checkout: Listing,
+        [tree, subdirectory]: [&Path; 2],
         variables: Variables,
         needs: Needs,
     ) -> Result<Project> {
         let mut project = Project {
-            checkout: Listing::with_submodules(git, checkout)?,
+            checkout,
             tree: tree.into(),
             subdirectory: subdirectory.components().collect(),
             variables,
@@ -165,7 +165,12 @@ impl Project {
         needs: Needs,
     ) -> Result<Project> {
         let git = |directory: &Path| Git::at(directory).timeout(super::origin::TIMEOUT);
-        Project::survey(&git, [checkout, checkout, subdirectory], variables, needs)
+        Project::survey(
+            Listing::with_submodules(&git, checkout)?,
+            [checkout, subdirectory],
+            variables,
+            needs,
+        )
     }
 
     fn variable(&self, name: &str) -> Option<&Path> {
@@ -291,11 +296,24 @@ impl Project {
 }
 
 impl Tree {
-    /// Surveys the checkout for an attempt with this environment.
-    pub(crate) fn project(&self, variables: Variables, needs: Needs) -> Result<Project> {
-        let (record, checkout) = (&self.record, self.checkout());
-        let places = [&*checkout, &*self.path, record.subdirectory.as_ref()];
-        let project = Project::survey(&|path| record.git_at(path), places, variables, needs)?;
+    /// Surveys the checkout for an attempt with this environment. If `earlier` has only just listed it, that listing is reused.
+    pub(crate) fn project(
+        &self,
+        variables: Variables,
+        needs: Needs,
+        earlier: Option<Project>,
+    ) -> Result<Project> {
+        let record = &self.record;
+        let checkout = match earlier.map(|it| it.checkout).filter(Listing::is_recent) {
+            Some(listing) => listing,
+            None => Listing::with_submodules(&|path| record.git_at(path), &self.checkout())?,
+        };
+        let project = Project::survey(
+            checkout,
+            [&self.path, record.subdirectory.as_ref()],
+            variables,
+            needs,
+        )?;
         let [provided, included] = [&record.provided, &record.included]
             .map(|paths| paths.iter().map(Into::into).collect());
         Ok(Project { provided, included, ..project })
