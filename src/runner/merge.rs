@@ -215,7 +215,7 @@ impl Merge<'_> {
             Verdict::CheckFailed(format!("fails together with {name} ({why})"))
         } else if !check.of.has_passed
             && let Some(names) = self.tree.edited_scripts(
-                [&work.base, base],
+                [&self.tree.fork_point(&work.base, base)?, base],
                 &line_of(&check.command),
                 &check.of.place.subdirectory,
             )?

@@ -32,12 +32,14 @@ struct Own {
 impl Tree {
     /// Finds the tree's branch or creates one, for an attempt. The user may have merged, deleted or extended it since the last one.
     pub(super) fn resume_branch(&mut self) -> Result<()> {
-        match self.own_branch()? {
+        let taken = branches(&self.repository_git())?;
+        match self.own_branch(&taken)? {
             Some(Own { name, tip, is_checked_out: false }) => {
                 (self.record.branch, self.record.head) = (Some(name), tip);
                 Ok(())
             }
-            own => self.create_branch(&own.map_or_else(|| self.record.head.clone(), |own| own.tip)),
+            own => self
+                .create_branch(&own.map_or_else(|| self.record.head.clone(), |own| own.tip), taken),
         }
     }
 
@@ -45,7 +47,8 @@ impl Tree {
     pub(super) fn publish(&mut self, commit: &str) -> Result<()> {
         let (git, base) = (self.repository_git(), self.record.base.clone());
         let is_empty = git.is_ancestor(commit, &base)?;
-        if let Some(Own { name, tip, is_checked_out }) = self.own_branch()? {
+        let taken = branches(&git)?;
+        if let Some(Own { name, tip, is_checked_out }) = self.own_branch(&taken)? {
             self.record.branch = Some(name.clone());
             let (reference, holds_work) =
                 (format!("refs/heads/{name}"), !git.is_ancestor(&tip, &base)?);
@@ -68,16 +71,18 @@ impl Tree {
             (self.record.branch, self.record.head) = (None, base);
             return Ok(());
         }
-        self.create_branch(commit)
+        self.create_branch(commit, taken)
     }
 
     /// Creates a branch at `commit` under the first free name.
-    fn create_branch(&mut self, commit: &str) -> Result<()> {
+    fn create_branch(&mut self, commit: &str, mut taken: Branches) -> Result<()> {
         let git = self.repository_git();
         // Here git sees no conflict between `fix` and `Fix`, so tasks that start together take turns.
         let case_mark = fs::File::open(self.record.common_dir.join(CASE_MARK)).ok();
         let _ = case_mark.as_ref().map(fs::File::lock);
-        let mut taken = branches(&git)?;
+        if case_mark.is_some() {
+            taken = branches(&git)?;
+        }
         let stem = first_name(&self.record.stem, &taken);
         let mut number = 0;
         let name = loop {
@@ -104,16 +109,15 @@ impl Tree {
         Ok(())
     }
 
-    fn own_branch(&self) -> Result<Option<Own>> {
-        let mut branches = branches(&self.repository_git())?;
+    fn own_branch(&self, branches: &Branches) -> Result<Option<Own>> {
         let name = match &self.record.branch {
             Some(name) => Some(name.clone()),
             // A process may have died between creating a branch and recording it.
-            None if self.record.committed.is_none() => self.unrecorded_branch(&branches)?,
+            None if self.record.committed.is_none() => self.unrecorded_branch(branches)?,
             None => None,
         };
         let Some((name, (tip, is_checked_out))) =
-            name.and_then(|name| branches.remove_entry(&name))
+            name.and_then(|name| branches.get(&name).cloned().map(|found| (name, found)))
         else {
             return Ok(None);
         };

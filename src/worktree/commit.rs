@@ -30,7 +30,6 @@ impl Tree {
         let commit = match self.is_ready() {
             true => {
                 let commit = self.commit_files()?;
-                self.record.is_unchanged_attempt = self.has_files_of_start(&commit)?;
                 self.end_repair(commit)?
             }
             false => {
@@ -93,14 +92,6 @@ impl Tree {
         }
     }
 
-    /// Whether a commit has the files that the attempt has started with.
-    fn has_files_of_start(&self, commit: &str) -> Result<bool> {
-        let record = &self.record;
-        let start = record.merging.as_ref().map_or(&record.head, |merging| &merging.files);
-        let compare = ["diff-tree", "--quiet", "-r", "--no-textconv", start, commit];
-        Ok(start == commit || self.repository_git().answer(compare)?.0)
-    }
-
     /// Returns the commit that has the tree's files. Its parent is the tree's `HEAD`, on whichever branch the task left it.
     /// A merge that the task has begun gets its other parents too.
     fn commit_files(&mut self) -> Result<String> {
@@ -126,7 +117,12 @@ impl Tree {
         }
         let is_new = |id: &&str| git.is_ancestor(id, &parent).is_ok_and(|is_merged| !is_merged);
         let others: Vec<&str> = merged.lines().filter(is_new).flat_map(|id| ["-p", id]).collect();
-        let is_unchanged = git.resolve(&format!("{parent}^{{tree}}"))?.as_ref() == Some(&files);
+        let start =
+            self.record.merging.as_ref().map_or(&self.record.head, |merging| &merging.files);
+        let [of_parent, of_start] = [&parent, start].map(|commit| format!("{commit}^{{tree}}"));
+        let known = git.text(["rev-parse", &of_parent, &of_start])?;
+        let is_unchanged = known.starts_with(&files);
+        self.record.is_unchanged_attempt = known.ends_with(&files);
         let commit = if is_unchanged && others.is_empty() {
             parent
         } else {

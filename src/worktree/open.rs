@@ -181,7 +181,8 @@ impl Trees {
             (record.branch, record.head) = (earlier.branch.clone(), earlier.head.clone());
             record.stat = earlier.stat;
         }
-        if !exists(&record.head)? {
+        // A merge has just read its commit.
+        if request.candidate.is_none() && !exists(&record.head)? {
             return Err(WorktreeError::MissingCommit {
                 repository: record.repository,
                 commit: record.head,

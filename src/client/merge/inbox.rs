@@ -288,8 +288,7 @@ impl Queue {
             repository: result.tree.repository.clone(),
             base_branch: result.base_branch.clone(),
             base_name: result.tree.base_name.clone(),
-            // Only the series can tell that discarded work was taken anyway.
-            search: if result.task.updated_at >= Some(since) && !result.is_discarded {
+            search: if result.task.updated_at >= Some(since) {
                 Search::Always
             } else {
                 Search::WithBranch

@@ -53,7 +53,14 @@ impl Merge<'_> {
             if is_of_base
                 && own.is_some_and(|own| own != index)
                 && let Some(result) = stage.results.first()
-                && self.tree.edited_scripts([&result.base, base], &line, directory)?.is_some()
+                && self
+                    .tree
+                    .edited_scripts(
+                        [&self.tree.fork_point(&result.base, base)?, base],
+                        &line,
+                        directory,
+                    )?
+                    .is_some()
             {
                 say(&format!("the check of {} replaces {}", request.name, check.of.check.name()));
                 rebuild.replace_checks(&check.of.task_ids);

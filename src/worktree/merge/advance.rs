@@ -9,7 +9,7 @@ use super::repository::Repository;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::{Candidate, Checked, Verdict};
 use crate::domain::series::Series;
-use crate::worktree::diff::between;
+use crate::worktree::diff::{compare, fork_point};
 use crate::worktree::scripts::edited_scripts;
 use crate::worktree::tree::Tree;
 use crate::worktree::{Result, listed};
@@ -36,6 +36,10 @@ impl Tree {
         }
     }
 
+    pub(crate) fn fork_point(&self, one: &str, other: &str) -> Result<String> {
+        fork_point(&self.repository_git(), one, other)
+    }
+
     /// Names the scripts of a check that differ between two commits.
     pub(crate) fn edited_scripts(
         &self,
@@ -43,7 +47,7 @@ impl Tree {
         check: &str,
         subdirectory: &str,
     ) -> Result<Option<String>> {
-        let changed = between(&self.repository_git(), start, commit, 0)?.files;
+        let changed = compare(&self.repository_git(), start, commit, 0)?.files;
         let failure = RefCell::new(None);
         let read = |file: &Path| {
             let texts = Repository::of(self)

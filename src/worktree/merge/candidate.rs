@@ -85,7 +85,9 @@ impl Repository {
         let name = candidate.request.merged_branch();
         let offered = latest_versions(series.offered());
         candidate.held = offered.iter().map(|it| it.task.to_string()).collect();
-        let unchecked = offered.iter().filter(|it| it.is_unchecked);
+        // A new check runs once, in the merge that brings it.
+        let MergeRequest { has_new_check, task, .. } = &candidate.request;
+        let unchecked = offered.iter().filter(|it| it.is_unchecked && !(*has_new_check && *it.task == **task));
         candidate.unchecked = unchecked.map(|it| it.task.to_string()).collect();
         candidate.held_before = found.task_ids();
         candidate.commit = series.tip.as_ref().unwrap_or(&found.base).to_string();
@@ -221,15 +223,15 @@ impl Edit<'_> {
                     && step.version_of(&work.tree_id).is_some_and(|it| it.head == work.head)
             })
         };
+        if self.request.has_new_check {
+            let versions = self.target.series.steps.iter_mut().flat_map(|step| &mut step.results);
+            versions.filter(|it| it.task == work.task_id).for_each(|it| it.is_unchecked = true);
+        }
         let alone = self.target.series.clone();
         for companion in companions.iter().filter(|it| was_discarded(work) && was_discarded(it)) {
             let ids =
                 Vec::from_iter(before.series.steps_of(&companion.tree_id).iter().map(|it| it.id));
             self.target.series.restore(&ids);
-        }
-        if self.request.has_new_check {
-            let versions = self.target.series.steps.iter_mut().flat_map(|step| &mut step.results);
-            versions.filter(|it| it.task == work.task_id).for_each(|it| it.is_unchecked = true);
         }
 
         // Restored steps return to their places. If later work has taken those, they come last.

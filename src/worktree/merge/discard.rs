@@ -2,7 +2,7 @@
 
 use super::repository::Repository;
 use crate::domain::merge::{Work, merged_branch};
-use crate::domain::series::{RECOVERABLE_SECONDS, Step};
+use crate::domain::series::{RECOVERABLE_SECONDS, Step, Wish};
 use crate::domain::work::ids::CommitId;
 use crate::worktree::branch::marker;
 use crate::worktree::{Result, WorktreeError, listed};
@@ -62,7 +62,7 @@ impl Repository {
                 let why = format!("it has entered {} meanwhile", merged_branch(base_branch));
                 return Err(WorktreeError::Failed(why));
             }
-        } else if steps.iter().any(|step| step.hold().is_some())
+        } else if steps.iter().any(|step| !step.is_taken() && step.wish != Wish::Discarded)
             && series.discard(std::slice::from_ref(&work.tree_id), now).is_ok()
         {
             self.store_record(base_branch, &series, now)?;
