@@ -20,8 +20,6 @@ struct Merge<'a> {
     wanted: &'a ScriptTree,
 }
 
-type Run<'a> = dyn FnMut(&mut Runner) -> Result<Option<Failure>, Unready> + 'a;
-
 impl Runner {
     /// Ends with 0 only if the merged branch is as requested.
     pub(super) fn merge(
@@ -236,37 +234,24 @@ impl Merge<'_> {
 
     /// Runs a check in a fresh tree of `commit`, unless it has passed on the same files.
     fn run(&mut self, check: &ScriptCheck, commit: &str) -> Result<Option<Failure>, Unready> {
-        self.run_with(check, commit, |run, runner| run(runner))
+        if self.runner.has_passed(self.tree, check, &self.tree.files_of(commit)?) {
+            say("it has passed on the same files before");
+            return Ok(None);
+        }
+        let Merge { runner, tree, wanted } = self;
+        unless_interrupted(runner.run_and_note(tree, &wanted.needs, check, commit)?)
     }
 
-    /// The same without its output.
+    /// Runs it without its output, and in any case: an earlier pass does not show that the machine is still in order.
     fn run_silently(
         &mut self,
         check: &ScriptCheck,
         commit: &str,
     ) -> Result<Option<Failure>, Unready> {
-        self.run_with(check, commit, |run, runner| runner.silently(run))
-    }
-
-    fn run_with(
-        &mut self,
-        check: &ScriptCheck,
-        commit: &str,
-        how: impl FnOnce(&mut Run<'_>, &mut Runner) -> Result<Option<Failure>, Unready>,
-    ) -> Result<Option<Failure>, Unready> {
         let Merge { runner, tree, wanted } = self;
-        let files = tree.files_of(commit)?;
-        if runner.has_passed(tree, check, &files) {
-            say("it has passed on the same files before");
-            return Ok(None);
-        }
-        let doubts = tree.record.warnings.len();
-        let failure =
-            how(&mut |runner| runner.run_fresh(tree, &wanted.needs, check, commit), runner)?;
-        if failure.is_none() && tree.record.warnings.len() == doubts {
-            runner.note_pass(tree, check, &files);
-        }
-        unless_interrupted(failure)
+        unless_interrupted(
+            runner.silently(|runner| runner.run_and_note(tree, &wanted.needs, check, commit))?,
+        )
     }
 }
 

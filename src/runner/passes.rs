@@ -4,9 +4,11 @@ use std::fs;
 use std::path::PathBuf;
 
 use super::Runner;
+use super::checks::Failure;
 use super::diagnosis::{MEMORY, is_recent, remove_old_results};
 use super::script::{ScriptCheck, line_of};
-use crate::worktree::{BASE, Tree};
+use super::worktree::Unready;
+use crate::worktree::{BASE, Needs, Tree};
 
 impl Runner {
     /// `files` is the id of a tree object.
@@ -22,6 +24,26 @@ impl Runner {
         {
             remove_old_results(&file);
         }
+    }
+
+    /// As [`Runner::run_fresh`], and notes a pass.
+    pub(super) fn run_and_note(
+        &mut self,
+        tree: &mut Tree,
+        needs: &Needs,
+        check: &ScriptCheck,
+        commit: &str,
+    ) -> Result<Option<Failure>, Unready> {
+        let doubts = tree.record.warnings.len();
+        let failure = self.run_fresh(tree, needs, check, commit)?;
+        let files = tree.files_of(commit)?;
+        if failure.is_none() && tree.record.warnings.len() == doubts {
+            self.note_pass(tree, check, &files);
+        } else if let Some(file) = self.pass_file(tree, check, &files) {
+            // Usually there is none.
+            let _ = fs::remove_file(file);
+        }
+        Ok(failure)
     }
 
     fn pass_file(&self, tree: &Tree, check: &ScriptCheck, files: &str) -> Option<PathBuf> {

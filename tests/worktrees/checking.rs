@@ -281,6 +281,7 @@ fn an_outage_at_the_merge_buys_no_repair() {
     in_repo(|repo| {
         repo.agent("t", &["--check", "test ! -e ~/outage"], "touch x");
         repo.sh("touch ~/outage");
+        repo.forget_passes();
         repo.run(&["merge", "t"]);
         repo.work();
         assert_has(repo.problem("t"), "also fails on main");

@@ -95,6 +95,7 @@ fn a_setup_that_fails_everywhere_is_not_blamed_on_the_work() {
         for (name, scope) in [("first", "without this task"), ("second", "for the work that is")] {
             repo.agent(name, &options, &format!("touch {name}"));
             repo.sh("touch ~/down");
+            repo.forget_passes();
             repo.run(&["merge", name]);
             repo.work();
             assert_has(repo.problem(name), &format!(", also {scope}"));

@@ -189,7 +189,7 @@ fn a_reply_keeps_what_was_not_taken_but_not_what_was_reverted() {
             repo.work();
             assert_eq!((&*repo.changes(MERGED), repo.agent_runs()), (offered, 2), "{taking}");
             assert_eq!(
-                repo.sh(&format!("git diff main {MERGED} tax | grep '^[-+][a-z]'")),
+                repo.sh(&format!("git diff main {MERGED} -- tax | grep '^[-+][a-z]'")),
                 "+more"
             );
         });

@@ -284,7 +284,7 @@ fn a_merge_waits_for_a_checkout_and_never_overwrites_a_commit() {
         repo.sh(&format!(
             "git switch -q {MERGED}; touch own; git add .; {COMMIT} -m own; git switch -q main"
         ));
-        assert_has(repo.run(&["report"]), "changed by hand");
+        assert_has(repo.run(&["report"]), "it has changed since its last check");
         repo.open("check");
         repo.run(&["wait", "--all"]);
         assert_eq!(repo.changes(MERGED), "A first A own A t");

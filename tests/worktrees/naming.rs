@@ -17,7 +17,7 @@ fn names_batches_and_patterns_mean_the_current_repository() {
         exits(0, repo.program(&["discard", "todo.1"]).current_dir(repo.bench.file("linked/sub")));
         assert_has(repo.says(0, &["discard", "todo.[2]"]), "run the command there");
         assert_eq!(repo.branches(), "leasehold/todo.3");
-        repo.run(&["prune"]);
+        repo.run(&["prune", "todo.1", "todo.2"]);
         assert_has(repo.says(1, &["discard", "todo.1"]), "no task matches");
         repo.run(&["discard", "todo"]);
         repo.work();

@@ -41,12 +41,11 @@ fn the_merged_branch_lists_its_commits_and_which_version_was_reviewed() {
         assert_has(&shown, "leasehold-merged/main: check passed · +1 −0");
         assert_has(&shown, "one  touch one  (reviewed)\n");
         assert_has(&shown, "two  touch two  (changed since your review)\n");
-        assert_has(&shown, "-    Revert ");
         assert_has(
             &shown,
             "1 of 2 results reviewed. Take it with: git merge leasehold-merged/main",
         );
-        assert!(!shown.contains("Merge main"), "{shown}");
+        assert!(!shown.contains("gone"), "{shown}");
         assert_eq!(
             repo.run(&["diff", "--merged"]),
             repo.sh(&format!("git diff --binary main...{MERGED}"))

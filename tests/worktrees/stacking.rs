@@ -405,7 +405,7 @@ fn the_last_turn_has_only_the_changes_of_the_reply() {
 }
 
 #[test]
-fn a_diff_has_its_own_lines_from_among_those_of_later_work() {
+fn a_diff_has_its_own_lines_also_if_later_work_has_rewritten_them() {
     in_repo(|repo| {
         let diffs =
             |name| [repo.changed_lines(&[name]), repo.changed_lines(&[name, "--last-turn"])];
@@ -416,13 +416,13 @@ fn a_diff_has_its_own_lines_from_among_those_of_later_work() {
         ]);
         repo.work();
         repo.replied("rows.1", "echo one >other");
-        assert_eq!(diffs("rows.1"), ["+price +1 +3 +one", "+one"]);
+        assert_eq!(diffs("rows.1"), ["+price +old +1 +2 +3 +one", "+one"]);
         repo.replied("rows.2", "sed -i s/tax/vat/ a");
-        assert_eq!(diffs("rows.2"), ["+vat -2 +two", "-tax +vat"]);
+        assert_eq!(diffs("rows.2"), ["+vat -old +new -2 +two", "-tax +vat"]);
         repo.replied("rows.1", "sed -i s/price/cost/ a");
-        assert_eq!(diffs("rows.1"), ["+cost +1 +3 +one", "-price +cost"]);
+        assert_eq!(diffs("rows.1"), ["+cost +old +1 +2 +3 +one", "-price +cost"]);
         repo.replied("rows.2", "echo more >more");
-        assert_eq!(diffs("rows.2"), ["+vat +more -2 +two", "+more"]);
+        assert_eq!(diffs("rows.2"), ["+vat -old +new +more -2 +two", "+more"]);
     });
 }
 

@@ -173,6 +173,11 @@ impl<'a> Repo<'a> {
         self.worktree(&id)
     }
 
+    /// Makes the next merge run its check, also on files that have passed.
+    pub(crate) fn forget_passes(&self) {
+        self.sh("find ~ -path '*/checks/*/base-*' -delete");
+    }
+
     /// The merge status of a task.
     pub(crate) fn state(&self, task: &str) -> String {
         self.show(task)["result"]["state"].as_str().unwrap().into()

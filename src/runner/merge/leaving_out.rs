@@ -99,6 +99,9 @@ impl Merge<'_> {
         let mut culprit_at = |count: usize| {
             for check in due_checks(checks, &stages[..count], own) {
                 let stage = &stages[count - 1];
+                if self.runner.has_passed(self.tree, &checks[check], &stage.files) {
+                    continue;
+                }
                 let commit = || Ok(rebuild.commit(stage)?);
                 if let Some(failure) = self.run_once(check, &stage.files, runs, commit)? {
                     return Ok(Some(Culprit { stage, check, failure }));

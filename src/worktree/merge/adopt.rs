@@ -6,7 +6,7 @@ use super::record::CHECKED;
 use super::repository::Repository;
 use super::trailers::{BASE, Commit, REVERT, is_id};
 use crate::domain::merge::{Checked, merged_branch};
-use crate::domain::series::{Link, Series, Step, StepId, Version, Wish, place};
+use crate::domain::series::{Delta, Link, Series, Step, StepId, Version, Wish, place};
 use crate::domain::stored_text::MERGE_SUBJECT;
 use crate::domain::work::ids::CommitId;
 use crate::worktree::Result;
@@ -171,12 +171,35 @@ impl Repository {
             _ if is_ours => Surplus::None,
             (_, [_, other]) if self.is_ancestor(other, base)? => Surplus::OfUser,
             _ => {
-                link.adds.push(series.add(whole(Vec::new())?));
+                let step = whole(Vec::new())?;
+                link.drops = self.reverted_by(series, &step)?;
+                series.set_wish(&link.drops, &Wish::Discarded, now);
+                if link.drops.is_empty() {
+                    link.adds.push(series.add(step));
+                }
                 Surplus::None
             }
         };
         series.branch.links.push(link);
         Ok(surplus)
+    }
+
+    /// The steps of the work that a commit of the user takes out of the branch, if it does nothing else.
+    fn reverted_by(&self, series: &Series, own: &Step) -> Result<Vec<StepId>> {
+        let steps =
+            Vec::from_iter(series.branch.steps().into_iter().filter_map(|id| series.step(id)));
+        let mut deltas =
+            self.deltas(&Vec::from_iter(steps.iter().chain([&own]).map(|it| &it.placed)))?;
+        let undone = deltas.pop().unwrap_or_default().reversed();
+        for step in steps.iter().filter(|step| !step.results.is_empty()) {
+            let turns = steps.iter().zip(&deltas).filter(|(turn, _)| turn.shares_work(step));
+            let mut sum = Delta::default();
+            turns.clone().for_each(|(_, delta)| sum.add(delta));
+            if sum == undone {
+                return Ok(turns.map(|(turn, _)| turn.id).collect());
+            }
+        }
+        Ok(Vec::new())
     }
 
     /// The step for a result that shares its commit with others. `None` if its own commits are gone.

@@ -87,7 +87,8 @@ impl Repository {
         candidate.held = offered.iter().map(|it| it.task.to_string()).collect();
         // A new check runs once, in the merge that brings it.
         let MergeRequest { has_new_check, task, .. } = &candidate.request;
-        let unchecked = offered.iter().filter(|it| it.is_unchecked && !(*has_new_check && *it.task == **task));
+        let unchecked =
+            offered.iter().filter(|it| it.is_unchecked && !(*has_new_check && *it.task == **task));
         candidate.unchecked = unchecked.map(|it| it.task.to_string()).collect();
         candidate.held_before = found.task_ids();
         candidate.commit = series.tip.as_ref().unwrap_or(&found.base).to_string();

@@ -122,6 +122,15 @@ impl Repository {
         Ok(())
     }
 
+    /// Whether one of the files of `change` has got another name between two commits or tree objects.
+    pub(super) fn renames_between(&self, from: &str, to: &str, change: &Delta) -> Result<bool> {
+        let diff = ["diff-tree", "-r", "-z", "--name-status", "--find-renames", "--diff-filter=R"];
+        Ok(self
+            .ask(&[&diff[..], &[from, to]].concat())?
+            .split('\0')
+            .any(|path| change.touches(path)))
+    }
+
     /// Compares the two tree objects on each line, or a commit with its parent.
     fn patches(&self, lines: &str, paths: &[&str]) -> Result<Vec<(String, Delta)>> {
         if lines.is_empty() {
@@ -158,9 +167,7 @@ impl Inquiry for Repository {
     }
 
     fn renames(&self, commit: &CommitId, change: &Delta) -> Result<bool> {
-        let diff = ["diff-tree", "-r", "-z", "--name-status", "--find-renames", "--diff-filter=R"];
-        let renames = self.ask(&[&diff[..], &[&format!("{commit}^"), commit]].concat());
-        let renames = self.unless_partial(renames)?.unwrap_or_default();
-        Ok(renames.split('\0').any(|path| change.touches(path)))
+        let renames = self.renames_between(&format!("{commit}^"), commit, change);
+        Ok(self.unless_partial(renames)?.unwrap_or(false))
     }
 }

@@ -6,7 +6,7 @@
 use super::record::Target;
 use super::repository::{Merged, Repository};
 use crate::domain::merge::{Work, merged_branch};
-use crate::domain::series::{Step, StepId, Uptake, Version, Wish};
+use crate::domain::series::{Delta, Step, StepId, Uptake, Version, Wish};
 use crate::domain::work::ids::CommitId;
 use crate::worktree::Result;
 use crate::worktree::diff::fork_point;
@@ -170,6 +170,15 @@ impl Repository {
                 && (is_merged || self.lacks(tip, &known.base, &shared)?)
             {
                 continue;
+            }
+            // A catch-up or a repair may have dropped the content of a merged branch that is still in its history.
+            if is_merged && self.is_ancestor(&shared, heads[0])? {
+                let spans = [self.span(&shared, heads[0])?, self.span(&start, heads[0])?];
+                let sizes = Vec::from_iter(self.deltas(&spans.each_ref())?.iter().map(Delta::size));
+                let is_current = series.branch.links.iter().any(|link| *link.commit == *shared);
+                if sizes[0] > sizes[1] || sizes[0] == sizes[1] && !is_current {
+                    continue;
+                }
             }
             if self.is_ancestor(&start, &shared)? {
                 start = shared.to_string();

@@ -10,7 +10,7 @@ use super::discard::draft_reference;
 use super::repository::{Repository, path_of};
 use super::trailers::RESOLVES;
 use crate::domain::merge::Work;
-use crate::domain::series::{Delta, Hold, Span, Step};
+use crate::domain::series::{Hold, Span, Step};
 use crate::domain::title::TASK_TRAILER;
 use crate::process::temp_file::OwnedFile;
 use crate::worktree::open::Session;
@@ -265,8 +265,12 @@ impl Repository {
             }
         }
         let deltas = self.deltas(&Vec::from_iter(&spans))?;
-        let is_undone = |own: &Delta| own.is_undone_by(&deltas[0]);
-        let works = names.into_iter().zip(&deltas[1..]);
-        Ok(works.filter(|(_, own)| is_undone(own)).map(|(name, _)| name).collect())
+        let mut undone = IndexSet::new();
+        for (name, own) in names.into_iter().zip(&deltas[1..]) {
+            if own.is_undone_by(&deltas[0]) && !self.renames_between(&merging.files, commit, own)? {
+                undone.insert(name);
+            }
+        }
+        Ok(undone)
     }
 }
