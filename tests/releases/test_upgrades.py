@@ -19,9 +19,10 @@ import samples
 NEW = os.environ["LEASEHOLD"]
 OLD = os.environ["EARLIER"]
 TOO_OLD = os.environ["UNSUPPORTED"]
-# It stands in for Claude Code, and runs what follows "do: " in its prompt.
+# It stands in for Claude Code, and runs what follows "do: " in its prompt. In a repair it keeps both sides.
 CLAUDE = """#!/bin/sh
 for prompt; do :; done
+case $prompt in "Merge leasehold-merged/"*) prompt="do: git grep -l '^<<<<<<< ' | xargs -r sed -i '/^[<=>]\\{7\\}/d'" ;; esac
 eval "$(printf '%s\\n' "$prompt" | sed -n 's/.*do: //p')" >&2
 echo '{"type":"result","is_error":false,"session_id":"s-1","result":"Done."}'
 """
@@ -141,6 +142,37 @@ class UpgradeTest(unittest.TestCase):
         self.assertEqual(git(home, "ls-tree", "--name-only", MERGED), files)
         self.assertEqual(git(home, "show", f"{MERGED}:answer", f"{MERGED}:work"), ["one", "two", "before", "after"])
         self.assertEqual(git(home, "branch", "--list", "leasehold/unwanted"), [])
+
+    @on_engines(OLD)
+    def test_an_open_night_with_a_discard_and_a_repair_continues(self, home):
+        home.run("start")
+        home.branch("echo first >>README", "--name", "first", "--merge", "--squash")
+        home.run("wait", "first")
+        agent(home, "repaired", "echo repaired >>README")
+        home.run("wait", "repaired")
+        home.run("merge", "--wait", "repaired")
+        for name in ("unwanted", "last"):
+            home.run("wait", home.branch(f"touch {name}", "--name", name, "--stack"))
+        git(home, "branch", "request", MERGED)
+        home.run("discard", "--wait", "unwanted")
+
+        home.install(NEW)
+        home.run("restart")
+        [branch] = home.json("report")["merged_branches"]
+        self.assertEqual([it["name"] for it in branch["results"]], ["first", "repaired", "last"])
+        self.assertTrue(branch["can_be_taken"])
+        home.run("wait", home.branch("touch new", "--name", "new", "--stack"))
+        home.run("discard", "--wait", "last")
+        home.run("merge", "--wait", "unwanted")
+        self.assertEqual(git(home, "diff", "--name-only", "main", MERGED), ["README", "new", "unwanted"])
+        self.assertEqual(git(home, "show", f"{MERGED}:README"), ["teh", "repaired", "first"])
+
+        git(home, "merge", "--squash", "request")
+        git(home, "commit", "-m", "Night")
+        home.run("wait", "--all")
+        self.assertEqual(home.json("show", "last")["work"]["state"], "taken")
+        home.run("wait", home.branch("touch later", "--name", "later", "--stack"))
+        self.assertEqual(git(home, "diff", "--name-only", "main", MERGED), ["later", "new"])
 
     def submit_every_option(self, home, prefix, cancelled):
         """Submits tasks with keys that begin with `prefix`, and returns their ids."""

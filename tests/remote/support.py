@@ -41,6 +41,7 @@ mv ~/page.new ~/page
 # It stands in for Claude Code, and runs what follows "do: " in its prompt.
 CLAUDE = """#!/bin/sh
 for prompt; do :; done
+case $prompt in "Merge leasehold-merged/"*) prompt="do: git grep -l '^<<<<<<< ' | xargs -r sed -i '/^[<=>]\\{7\\}/d'" ;; esac
 eval "$(printf '%s\\n' "$prompt" | sed -n 's/.*do: //p')" >&2
 echo '{"type":"result","is_error":false,"session_id":"s-1","result":"Done."}'
 """

@@ -114,13 +114,14 @@ class BaseTest(RemoteTest):
         LAPTOP.run("git add -f out notes.txt && git commit -m results")
         self.assertEqual(output("cat out/*; git status --porcelain; git rev-parse HEAD").split(), ["1", "2", tip("HEAD")])
 
-    def test_work_that_a_rebase_has_dropped_stays_out(self):
+    def test_work_that_a_rebase_has_dropped_is_offered_again(self):
         for name in "one", "two":
             work(name, f"touch {name}", "--merge")
         LAPTOP.run(f"git reset --hard {MERGED} && git rebase --onto HEAD~2 HEAD~1")
         self.assertFalse((APP / "one").exists())
         work("three", "touch three", "--merge")
-        self.assertEqual(git("diff", "--name-only", "main", MERGED), "three")
+        self.assertEqual(git("diff", "--name-only", "main", MERGED).split(), ["one", "three"])
+        self.assertEqual(git("show", "refs/leasehold/series/main:series.json")[0], "{")
 
     def test_a_worktree_of_the_laptop_keeps_its_own_code(self):
         side = "cd ~/side &&"

@@ -70,6 +70,25 @@ class EarlierLaptopTest(Story, RemoteTest):
 class EarlierBoxTest(Story, RemoteTest):
     earlier_on = BOX
 
+    def test_an_open_night_with_a_discard_and_a_repair_continues(self):
+        BOX.write(".local/bin/claude", CLAUDE, 0o755)
+        commit("log")
+        work("first", "echo first >>log", "--merge", "--squash")
+        leasehold("agent", "claude", "--wait", "--merge", "--name", "repaired", "do: echo repaired >>log")
+        for name in ("unwanted", "last"):
+            work(name, f"touch {name}", "--stack")
+        git("branch", "request", MERGED)
+        leasehold("discard", "--wait", "unwanted")
+
+        leasehold("init", "--remote", "box", "--install", "--no-try")
+        work("new", "touch new", "--stack")
+        self.assertEqual(git("diff", "--name-only", "main", MERGED).split(), ["last", "log", "new"])
+        self.assertEqual(git("show", f"{MERGED}:log").split(), ["text", "repaired", "first"])
+        git("merge", "--squash", "request")
+        git("commit", "-m", "Night")
+        leasehold("diff", "--merged", "--verify")
+        self.assertEqual(git("diff", "--name-only", "main", MERGED), "new")
+
     def test_running_tasks_and_open_results_survive_its_upgrade(self):
         BOX.write(".local/bin/claude", CLAUDE, 0o755)
         # The program is a link, whose target outlives the upgrade.

@@ -16,9 +16,9 @@ fn rows_are_remembered_for_a_year_after_their_tasks_and_new_ones_start_from_toda
             |each, day| repo.says(0, &append(each, &["--worktree", "--env", day, script]));
         repo.run(&["add", "--name", "b", "--worktree", "--each", "n=bad,x", script]);
         repo.work();
-        repo.sh("git branch -D leasehold/b.2");
+        repo.run(&["discard", "b.2"]);
         assert_has(evening("n=x", "DAY=1"), "b: nothing added; 1 was queued before");
-        repo.run(&["prune"]);
+        repo.run(&["prune", "b.1", "b.2"]);
         assert!(repo.bench.runs().is_empty());
         repo.sh(&format!("echo today >a; {COMMIT} -am day"));
         assert_eq!(

@@ -45,7 +45,7 @@ fn a_step_that_undoes_an_open_pull_request_stays_on_offer() {
         if is_discarded {
             world.discard("a");
         }
-        world.commit("other=1");
+        world.change("other=1");
         assert!(world.standings().ends_with("undo:offered"));
         world.take(&request, Some(""));
         assert_eq!(world.standings(), "a:taken undo:offered");
@@ -61,7 +61,7 @@ fn only_the_users_own_undoing_is_a_revert() {
         world.add(name, change);
         world.take(&world.tip(), Some(""));
     }
-    world.commit("n= e=2");
+    world.change("n= e=2");
     assert_eq!(world.standings(), "raise:taken lower:taken new:reverted edited:taken");
 }
 
@@ -79,7 +79,7 @@ fn a_squash_is_judged_by_its_content() {
         world.add("c", "a=2");
         world.take(&world.tip(), Some(left_out));
         // A later edit hides nothing.
-        world.commit(if left_out.is_empty() { "a=3 b1=3" } else { "other=1" });
+        world.change(if left_out.is_empty() { "a=3 b1=3" } else { "other=1" });
         assert_eq!(world.standings(), standings, "{left_out}");
     }
 }
@@ -88,7 +88,7 @@ fn a_squash_is_judged_by_its_content() {
 fn a_rewritten_base_gets_its_dropped_steps_offered_again_without_its_old_commits() {
     let mut world = World::new("");
     let start = world.base.clone();
-    world.commit("key=secret");
+    world.change("key=secret");
     let leak = world.base.clone();
     world.add("a", "a=1");
     world.take(&world.tip(), None);
@@ -106,10 +106,10 @@ fn a_conflict_holds_all_turns_of_its_work_and_ends_with_its_cause() {
     world.add("a", "a=1");
     world.add("b", "b=1");
     world.add("a", "log=1");
-    world.commit("log=2");
+    world.change("log=2");
     assert_eq!(world.standings(), "a:held b:offered a:held");
     assert_eq!(world.branch(), "b=1 log=2");
-    world.commit("log=0");
+    world.change("log=0");
     assert_eq!(world.standings(), "a:offered b:offered a:offered");
 }
 
@@ -117,13 +117,13 @@ fn a_conflict_holds_all_turns_of_its_work_and_ends_with_its_cause() {
 fn a_signed_commit_is_never_copied() {
     let mut world = World::new("");
     let start = world.base.clone();
-    world.commit("old=1");
+    world.change("old=1");
     world.add("a", "a=1");
     world.add("user", "own=1");
     world.series.steps[1].results.clear();
     world.series.steps[1].is_signed = true;
     let signed = world.tip();
-    world.commit("new=1");
+    world.change("new=1");
     world.discard("a");
     assert!(world.has(&signed));
     assert_eq!(world.branch(), "new=1 old=1 own=1");
@@ -177,7 +177,7 @@ proptest! {
                         prop_assert_eq!(world.branch(), before);
                     }
                 }
-                5 => world.commit(&format!("user{n}=1")),
+                5 => world.change(&format!("user{n}=1")),
                 6 => world.pushed = Some(world.tip()),
                 7 if let Some(request) = world.pushed.take() => drop(world.take(&request, (n % 2 == 0).then_some(""))),
                 8 => {

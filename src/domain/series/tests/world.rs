@@ -108,7 +108,7 @@ impl World {
     }
 
     /// The user commits a change on the base.
-    pub fn commit(&mut self, change: &str) {
+    pub fn change(&mut self, change: &str) {
         self.base = self.create(edited(self.files(&self.base), change), &[&self.base]);
     }
 
