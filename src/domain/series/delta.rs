@@ -2,6 +2,7 @@
 //!
 //! Such changes can be summed. So a squash equals the sum of its steps, also if one of them rewrites or undoes another.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -24,6 +25,13 @@ type Counts = HashMap<Unit, i32>;
 /// For each path, how many of each unit it gains. A loss is negative, and no count is zero.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Delta(BTreeMap<String, Counts>);
+
+/// How well a sum of steps explains what the base has gained. More units that were found are better, and then fewer others.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Agreement {
+    found: i32,
+    size: Reverse<i32>,
+}
 
 /// Tools write these files, so their lines say nothing about the origin of a change.
 const GENERATED: [&str; 5] = [".lock", "-lock.json", "-lock.yaml", ".lockb", "go.sum"];
@@ -125,17 +133,20 @@ impl Delta {
         self.map(|path, unit, count| count - overlap(count, other.count(path, unit)))
     }
 
-    /// Adds `other`. Returns how much better the sum then agrees with `gain`: each unit counts for it if `gain` has it, and
-    /// against it otherwise.
-    pub(super) fn add_and_compare(&mut self, other: &Delta, gain: &Delta) -> i32 {
-        let mut improvement = 0;
+    /// Adds `other` to a sum, and updates how well that sum agrees with `gain`.
+    pub(super) fn add_and_compare(
+        &mut self,
+        other: &Delta,
+        gain: &Delta,
+        agreement: &mut Agreement,
+    ) {
         for (path, unit, count) in other.entries() {
-            let score = |sum: i32| 2 * overlap(sum, gain.count(path, unit)).abs() - sum.abs();
             let old = self.count(path, unit);
-            improvement += score(old + count) - score(old);
+            let found = |sum: i32| overlap(sum, gain.count(path, unit)).abs();
+            agreement.found += found(old + count) - found(old);
+            agreement.size.0 += (old + count).abs() - old.abs();
             self.add_unit(path, unit, count);
         }
-        improvement
     }
 
     fn added_lines(&self, path: &str) -> i32 {

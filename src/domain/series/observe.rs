@@ -4,6 +4,7 @@
 
 use std::collections::{HashMap, HashSet};
 
+use super::delta::Agreement;
 use super::{Delta, Offer, Proof, Series, Step, StepId, Uptake, Wish};
 use crate::domain::work::ids::CommitId;
 
@@ -182,15 +183,15 @@ impl<I: Inquiry> Observer<'_, I> {
     /// Finds the beginning of an offer that best explains the gain. Within it, each step is judged by the lines that the later
     /// ones have left of it.
     fn find_squash(&mut self, offers: &[Offer], commit: &BaseCommit) -> Result<(), I::Error> {
-        let mut best = (0, Vec::new());
+        let mut best = (Agreement::default(), Vec::new());
         for ids in offers.iter().flat_map(versions_of) {
             let ids = self.untaken(ids);
             let mut sum = Delta::default();
-            let mut score = 0;
+            let mut agreement = Agreement::default();
             for (index, id) in ids.iter().enumerate() {
-                score += sum.add_and_compare(self.delta(*id), &self.gain);
-                if score > best.0 {
-                    best = (score, ids[..=index].to_vec());
+                sum.add_and_compare(self.delta(*id), &self.gain, &mut agreement);
+                if agreement > best.0 {
+                    best = (agreement, ids[..=index].to_vec());
                 }
             }
         }
@@ -198,26 +199,33 @@ impl<I: Inquiry> Observer<'_, I> {
         let (_, ids) = best;
         let sum = self.sum(&ids);
         let unexplained = self.gain.without(&sum);
+        let is_ambiguous = sum.shared_with(&self.gain).is_ambiguous();
         let mut found = Vec::new();
-        // Nothing is left of these steps, so they count as taken together with the steps around them.
+        let mut missing = Vec::new();
         let mut overwritten = Vec::new();
-        let mut is_complete = true;
         for id in ids {
             let lasting = self.delta(id).shared_with(&sum);
             if lasting.is_empty() {
                 overwritten.push(id);
             } else if lasting.is_within(&self.gain, &unexplained)
-                && (!sum.is_ambiguous() || self.is_in_place(id, commit)?)
+                && (!is_ambiguous || self.is_in_place(id, commit)?)
             {
-                found.append(&mut overwritten);
                 found.push(id);
             } else {
-                is_complete = false;
+                missing.push(id);
             }
         }
-        if is_complete {
-            found.append(&mut overwritten);
+        if found.is_empty() {
+            return Ok(());
         }
+        // A step of which nothing is left shares the fate of the steps that have overwritten it.
+        while let Some(index) = overwritten.iter().position(|id| {
+            let reversed = self.delta(*id).reversed();
+            missing.iter().any(|other| !reversed.shared_with(self.delta(*other)).is_empty())
+        }) {
+            missing.push(overwritten.remove(index));
+        }
+        found.extend(overwritten);
         self.take(&found, &commit.id, Proof::Lines);
         Ok(())
     }

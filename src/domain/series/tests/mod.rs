@@ -71,6 +71,7 @@ fn a_squash_is_judged_by_its_content() {
         ("", "a:taken b:taken c:taken"),
         ("b2=", "a:taken b:part c:taken"),
         ("b1= b2=", "a:taken b:offered c:taken"),
+        ("a=", "a:offered b:taken c:offered"),
         ("a= b1= b2=", "a:offered b:offered c:offered"),
     ] {
         let mut world = World::new("");
@@ -163,9 +164,9 @@ proptest! {
             let step = offered.get(index.index(offered.len().max(1)));
             let name = step.map_or("none", |step| &step.results[0].name);
             match action {
-                0 | 1 => drop(world.add(&format!("i{n}"), &format!("i{n}={n}"))),
-                2 => drop(world.add(&format!("i{n}"), &format!("i{n}={n} shared=s{n}"))),
-                3 => drop(world.add(&format!("i{n}"), &format!("i{n}={n} {name}="))),
+                0 | 1 => _ = world.add(&format!("i{n}"), &format!("i{n}={n}")),
+                2 => _ = world.add(&format!("i{n}"), &format!("i{n}={n} shared=s{n}")),
+                3 => _ = world.add(&format!("i{n}"), &format!("i{n}={n} {name}=")),
                 4 if let Some(step) = step => {
                     let (before, held) = (world.branch(), world.series.held().count());
                     let saved = world.series.clone();
@@ -179,7 +180,7 @@ proptest! {
                 }
                 5 => world.change(&format!("user{n}=1")),
                 6 => world.pushed = Some(world.tip()),
-                7 if let Some(request) = world.pushed.take() => drop(world.take(&request, (n % 2 == 0).then_some(""))),
+                7 if let Some(request) = world.pushed.take() => _ = world.take(&request, (n % 2 == 0).then_some("")),
                 8 => {
                     let tip = world.tip();
                     prop_assert!(world.take(&tip, (n % 2 == 0).then_some("")));

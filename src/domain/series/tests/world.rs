@@ -181,7 +181,7 @@ impl World {
             own,
             ..Step::default()
         };
-        self.edit(|series| drop(series.add(step)));
+        self.edit(|series| _ = series.add(step));
         self.series.last_id
     }
 
