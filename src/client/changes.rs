@@ -119,7 +119,8 @@ impl Queue {
         let is_committed = worktree.is_committed;
         // The diff of merged work with replies is put together from its turns.
         let is_computed = |entry: &&Entry| {
-            let has_turns = entry.git.is_on_offer() && !entry.stored.work.earlier.is_empty();
+            let has_turns = (entry.git.is_on_offer() || entry.git.is_taken())
+                && !entry.stored.work.earlier.is_empty();
             is_committed && (entry.location().is_open() || has_turns)
         };
         if let Some(entry) = latest.as_ref().filter(is_computed)
@@ -203,7 +204,7 @@ async fn open_diff(result: StoredResult, limit: Option<usize>) -> Option<(RawDif
             limit.unwrap_or(usize::MAX),
         )
     };
-    off_thread(read).await.ok()?.ok()
+    off_thread(read).await.ok()?.ok()?
 }
 
 impl TaskDetail {

@@ -169,7 +169,9 @@ impl Queue {
     /// The id of the piece of work of each task that may share one with others.
     pub(super) async fn work_ids(&self, tasks: &[&Run]) -> Result<HashMap<String, String>, Error> {
         let turn_of = |task: &Run| task.merge_request().map_or(task.id.clone(), |it| it.task);
-        let shared = tasks.iter().filter(|task| task.is_work() || task.is_merge());
+        // A rebuild says nothing about the work that lends it its settings.
+        let is_step = |task: &Run| task.merge_request().map_or(task.is_work(), |it| !it.is_rebuild);
+        let shared = tasks.iter().filter(|task| is_step(task));
         let turn_ids = Vec::from_iter(shared.map(|task| (task.id.clone(), turn_of(task))));
         if turn_ids.is_empty() {
             return Ok(HashMap::new());

@@ -3,12 +3,14 @@
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::phrases::outcome_of;
 use super::{Report, ReportedTask};
 use crate::domain::merge::{Checked, ResultState, merged_branch};
 use crate::domain::secret::masked;
-use crate::domain::words::short_id;
+use crate::domain::words::{listed, plural, short_id};
 use crate::domain::work::advice::{Destination, Hindrance, step_for_merged};
 use crate::domain::work::state::WorkState;
+use crate::store::Run;
 use crate::worktree::BranchSummary;
 
 /// A merged branch with work that its base branch lacks.
@@ -41,6 +43,9 @@ pub struct MergedBranch {
     pub can_be_taken: bool,
     #[serde(skip)]
     pub(crate) hindrance: Option<Hindrance>,
+    /// What it has or lacks besides its results.
+    #[serde(skip)]
+    remarks: Vec<String>,
     #[serde(skip)]
     destination: Destination,
 }
@@ -97,8 +102,14 @@ impl MergedBranch {
                 Some(format!("it still has {name}, which you asked to discard"))
             }
         });
-        let warnings = due_in_words(summary, base_branch).into_iter().chain(unwanted);
+        let obstacle = summary.checked_out.clone().filter(|_| summary.is_due);
+        let warnings =
+            due_in_words(summary, base_branch).into_iter().chain(obstacle).chain(unwanted);
+        let own = (summary.own_commits > 0)
+            .then(|| format!("it has {} of yours", plural(summary.own_commits, "commit")));
+        let left_out = listed(&summary.left_out).map(|names| format!("it has left out {names}"));
         MergedBranch {
+            remarks: own.into_iter().chain(left_out).collect(),
             repository: repository.into(),
             branch: merged_branch(base_branch),
             base_branch: base_branch.into(),
@@ -114,6 +125,14 @@ impl MergedBranch {
             hindrance,
             destination,
         }
+    }
+
+    /// Adds why its last rebuild has failed.
+    pub(crate) fn note_failure(&mut self, rebuild: &Run) {
+        let why = masked(&outcome_of(rebuild).unwrap_or_else(|| rebuild.status.clone()));
+        let failure =
+            format!("; the last try has failed, since {why} (`leasehold log {:.8}`)", rebuild.id);
+        self.warning.get_or_insert_default().push_str(&failure);
     }
 
     /// The command that takes it. If it [cannot be taken](Self::can_be_taken), the command leads there instead: it checks the
@@ -147,6 +166,7 @@ impl MergedBranch {
                 .iter()
                 .map(|name| format!("; it has an earlier version of {name}")),
         );
+        warning.extend(self.remarks.iter().map(|remark| format!("; {remark}")));
         format!("{check}{warning} · +{insertions} −{deletions} · in {repository}")
     }
 }

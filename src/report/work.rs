@@ -294,7 +294,7 @@ impl<'a> Details<'a> {
                     format!("left out of {}: it {conflict}", merged_branch(base))
                 }
                 (_, why) => format!(
-                    "left out of {}: with the newest {base}, {}",
+                    "left out of {}: {}",
                     merged_branch(base),
                     why.unwrap_or("it no longer fits")
                 ),

@@ -183,7 +183,14 @@ impl Merge<'_> {
             }
             return Ok(Verdict::Refused(format!("without it, {why}; {}", candidate.advice)));
         }
+        let is_own = check.of.task_ids.contains(&request.task);
         if request.is_rebuild && old.as_ref() != Some(commit) {
+            if is_own
+                && check.of.has_passed
+                && (is_base_red || self.run_silently(check, base)?.is_some())
+            {
+                return Ok(base_fails(candidate, why));
+            }
             return self.leave_out(candidate);
         }
         let mut fails = |commit: &str| {
@@ -195,7 +202,6 @@ impl Merge<'_> {
             // The check may need the work, such as a new test.
             false => **base != *work.base && fails(base)? && !fails(&work.base)?,
         };
-        let is_own = check.of.task_ids.contains(&request.task);
         let fails_alone = !is_innocent
             && (**start == *work.base
                 || (is_own || !check.of.has_passed)
@@ -272,10 +278,11 @@ fn outage_advice(Candidate { request, .. }: &Candidate) -> String {
 }
 
 fn base_fails(candidate: &Candidate, why: &str) -> Verdict {
-    refusal(
-        candidate,
-        &format!("new commits of {} fail without this task: {why}", candidate.request.base_branch),
-    )
+    let base = &candidate.request.base_branch;
+    if candidate.request.is_rebuild {
+        return refusal(candidate, &format!("{base} fails by itself: {why}"));
+    }
+    refusal(candidate, &format!("new commits of {base} fail without this task: {why}"))
 }
 
 fn refusal(candidate: &Candidate, why: &str) -> Verdict {

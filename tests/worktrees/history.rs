@@ -74,7 +74,7 @@ fn a_branch_that_conflicts_with_its_base_keeps_what_still_passes() {
         repo.work();
         assert_eq!((repo.changes(MERGED), repo.agent_runs()), ("A clean A next A own".into(), 3));
         assert_has(repo.problem("clash"), "it conflicts with main in a");
-        assert_has(repo.problem("needs"), "with the newest main, the check");
+        assert_has(repo.problem("needs"), "left out of leasehold-merged/main: with main at");
         repo.repairs_with(KEEP_BOTH);
         repo.run(&["merge", "clash"]);
         repo.work();
@@ -150,9 +150,15 @@ const FEATURE: &str =
 
 #[test]
 fn the_rest_of_a_partly_taken_result_is_merged_only_on_request() {
-    for (flag, edit, rest) in
-        [("--squash", "git checkout -q HEAD -- a", "a"), ("--no-squash", "git rm -qf tax", "tax")]
-    {
+    for (flag, edit, rest) in [
+        ("--squash", "git checkout -q HEAD -- a", "a"),
+        ("--no-squash", "git rm -qf tax", "tax"),
+        (
+            "--squash",
+            "git reset -q --hard; git show leasehold/x:tax >vat; git add vat",
+            "a, notes, sub/b and 1 more",
+        ),
+    ] {
         in_repo(|repo| {
             repo.with_identity();
             repo.complete("x", &["--merge", flag], FEATURE);

@@ -35,7 +35,7 @@ fn a_discarded_result_that_a_pull_request_brings_anyway_stays_in_the_base() {
 #[test]
 fn verify_runs_the_due_check_and_no_agent() {
     in_repo(|repo| {
-        let check = ["--check", "echo >>~/checks; test -e lib -o ! -e user"];
+        let check = ["--check", "echo >>~/checks; test ! -e red && test -e lib -o ! -e user"];
         repo.commit("touch lib");
         repo.stacked("user", &check, "touch user");
         repo.work();
@@ -46,9 +46,14 @@ fn verify_runs_the_due_check_and_no_agent() {
         repo.stacked("waiting", &[], "touch waiting");
         repo.commit("rm lib");
         assert_has(repo.run(&["report"]), "NOT READY  leasehold diff --merged main --verify");
-        repo.run(&["diff", "--merged", "--verify"]);
+        assert_has(repo.says(1, &["diff", "--merged", "--verify"]), "has just left out user");
+        assert_has(repo.run(&["diff", "--merged", "--verify", "--stat"]), "it has left out user");
         assert_eq!((repo.changes(MERGED), repo.agent_runs()), ("A other".into(), 2));
-        assert_has(repo.problem("user"), "left out of leasehold-merged/main: with the newest main");
+        assert_has(repo.problem("user"), "left out of leasehold-merged/main: with main at");
+
+        repo.commit("touch red");
+        assert_has(repo.says(1, &["diff", "--merged", "--verify"]), "main fails by itself");
+        assert_has(repo.run(&["report", "--json"]), "the last try has failed, since main fails");
 
         repo.run(&["pause", "--all"]);
         repo.commit("touch lib");
@@ -73,9 +78,60 @@ fn one_repair_on_request_resolves_the_conflict_of_all_results_with_the_base() {
         assert_eq!(repo.states(["x", "y", "z"]), ["merged"; 3]);
         assert_eq!((repo.merged_file("a"), repo.agent_runs()), ("a x y z user".into(), 4));
         repo.run(&["wait", "x", "y", "z"]);
+        assert_eq!(repo.run(&["diff", "x", "--name-only"]), "a\nx");
         repo.run(&["discard", "y"]);
         repo.work();
         assert_eq!([repo.merged_file("a"), repo.changes(MERGED)], ["a x z user", "M a A x A z"]);
+    });
+}
+
+#[test]
+fn a_repair_joins_only_the_results_whose_lines_touch() {
+    in_repo(|repo| {
+        repo.commit("seq 20 >a");
+        for (name, line) in [("x", 1), ("y", 10), ("z", 2)] {
+            repo.stacked(name, &[], &format!("sed -i '{line}s/$/{name}/' a; touch {name}"));
+            repo.work();
+        }
+        let conflict = |mark: &str, resolution: &str| {
+            repo.commit(&format!("sed -i '1,2s/^/{mark}/; 10s/^/{mark}/' a"));
+            repo.repairs_with(&format!("git show main:a | sed '{resolution}' >a"));
+            repo.work();
+        };
+        let request = |words: &[&str]| {
+            repo.run(words);
+            repo.work();
+            repo.sh(&format!("git show {MERGED}:a | grep '[x-z]' | xargs"))
+        };
+        conflict("u", "1s/$/x/; 2s/$/z/; 10s/$/y/");
+        assert_eq!(request(&["merge", "x"]), "u1x u2z u10y");
+        assert_eq!(request(&["discard", "y"]), "u1x u2z");
+
+        conflict("v", "1s/$/x/; 2s/$/z/");
+        request(&["discard", "z"]);
+        assert_has(repo.problem("z"), "one repair has joined its lines with those of x");
+        assert_eq!(request(&["merge", "x"]), "vu1x vu2z");
+        assert_eq!(repo.states(["x", "z"]), ["merged"; 2]);
+        assert_eq!(request(&["discard", "x", "z"]), "");
+        assert_eq!(request(&["merge", "x"]), "");
+        assert_eq!(request(&["merge", "x", "z"]), "vu1x vu2z");
+    });
+}
+
+#[test]
+fn a_discard_goes_through_once_the_user_has_undone_their_own_fix() {
+    in_repo(|repo| {
+        repo.item("x", "seq 9 >x; touch more");
+        for (own, state) in [("echo fix >>x", "merged"), ("rm x", "discarded")] {
+            repo.sh(&format!("git switch -q {MERGED}"));
+            repo.commit(own);
+            assert_has(repo.says(1, &["diff", "--merged", "--verify"]), "is checked out in");
+            repo.sh("git switch -q main");
+            repo.run(&["discard", "x"]);
+            repo.work();
+            assert_eq!(repo.state("x"), state);
+        }
+        assert_eq!(repo.changes(MERGED), "");
     });
 }
 

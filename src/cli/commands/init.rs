@@ -132,7 +132,13 @@ impl Init {
             Some(existing) if laptop.is_some() => {
                 return try_existing(&existing, &state_dir).await;
             }
-            Some(existing) => return self.approve(&existing, &state_dir),
+            Some(existing) => {
+                self.approve(&existing, &state_dir)?;
+                return changelog::offer_union(
+                    existing.path().parent().unwrap_or(&root),
+                    !self.trust,
+                );
+            }
             None => {}
         }
         let (directory, plans) = match &self.check {

@@ -165,9 +165,8 @@ fn answer_all(
             if branch.location == Location::PartlyTaken
                 || branch.location.is_open() && branch.is_extended
             {
-                let (diff, _) =
-                    repository.open_diff(&target, &question.work, &question.base_name, 0)?;
-                stat = Some(diff.decoded().stat);
+                let diff = repository.open_diff(&target, &question.work, &question.base_name, 0)?;
+                stat = diff.map(|(diff, _)| diff.decoded().stat);
             }
             let (root, is_elsewhere) = &question.seat;
             let destination =

@@ -12,7 +12,7 @@ use crate::client::left_out::LeftOutReason;
 use crate::client::{Queue, sleep};
 use crate::config::host_name;
 use crate::domain::checkouts::Home;
-use crate::domain::merge::{ResultState, TaskResult, merged_branch};
+use crate::domain::merge::{ResultState, TaskResult, limit_name, merged_branch};
 use crate::domain::status::Status;
 use crate::domain::work::advice::Hindrance;
 use crate::domain::work::facts::{Facts, Location};
@@ -23,8 +23,8 @@ use crate::off_thread::off_thread;
 use crate::report::merged::{HeldResult, MergedBranch, SetAsideBranch, hindrance_of};
 use crate::report::work::WorkSummary;
 use crate::store::ops::{
-    StoredResult, StoredTurns, last_merges, merged_members, merges_among, stored_results,
-    stored_turns, worktrees_of,
+    StoredResult, StoredTurns, last_ended_merge, last_merges, merged_members, merges_among,
+    stored_results, stored_turns, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
 use crate::worktree::{BranchSummary, Search, WorktreeError, has_uncommitted};
@@ -240,7 +240,20 @@ impl Queue {
             let entries = Vec::from_iter(inbox.entries.iter().filter(is_of_base));
             let unwanted =
                 unwanted.remove(&(repository.clone(), base_branch.clone())).unwrap_or_default();
-            inbox.branches.extend(base.merged.and_then(|it| describe(&it, &entries, &unwanted)));
+            let Some(mut branch) = base.merged.and_then(|it| describe(&it, &entries, &unwanted))
+            else {
+                continue;
+            };
+            if branch.hindrance == Some(Hindrance::CheckDue) {
+                let last =
+                    self.read(last_ended_merge(limit_name(&repository, &base_branch))).await?;
+                let is_failed_rebuild = |task: &&Run| {
+                    task.state() == Some(Status::Failed)
+                        && task.merge_request().is_some_and(|it| it.is_rebuild)
+                };
+                last.iter().filter(is_failed_rebuild).for_each(|task| branch.note_failure(task));
+            }
+            inbox.branches.push(branch);
         }
         Ok(inbox)
     }

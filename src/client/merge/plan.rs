@@ -263,7 +263,11 @@ impl Queue {
             || entry.location() == Location::Unknown(Obscurity::RepositoryGone);
         // A worker also deletes a branch that only its host has.
         let is_elsewhere = entry.location() == Location::Unknown(Obscurity::OtherHost);
-        if !is_gone && (is_elsewhere || entry.is_held() && result.state != ResultState::Taken) {
+        if !is_gone
+            && (is_elsewhere
+                || git.branch.is_joined
+                || entry.is_held() && result.state != ResultState::Taken)
+        {
             let request =
                 MergeRequest { is_revert: true, accepted: Some(String::new()), ..stored.into() };
             return self.queue_step(entry, request, options).await;

@@ -168,21 +168,48 @@ impl Delta {
                 && added - missing.size() >= 4
     }
 
-    /// Whether `gain` has so much of this change that it must have come from there: most of a new file, or of all its lines.
-    pub(super) fn is_partly_within(&self, gain: &Delta) -> bool {
+    /// What an unrelated change is unlikely to do too.
+    fn telling(&self) -> Delta {
         // Unrelated edits of one place remove the same lines.
-        let telling = self.map(|path, unit, count| match unit {
+        self.map(|path, unit, count| match unit {
             _ if GENERATED.iter().any(|end| path.ends_with(end)) => 0,
             Unit::Line(_) if count > 0 || self.added_lines(path) == 0 => count,
             Unit::Blob(_) => count.max(0),
             _ => 0,
-        });
+        })
+    }
+
+    pub(super) fn shares_lines_with(&self, other: &Delta) -> bool {
+        !self.telling().shared_with(other).is_empty()
+    }
+
+    /// Whether `gain` has so much of this change that it must have come from there: most of a new file, or of all its lines.
+    pub(super) fn is_partly_within(&self, gain: &Delta) -> bool {
+        let telling = self.telling();
         let found = telling.shared_with(gain);
         let has_new_file = found.0.iter().any(|(path, counts)| {
             let all: i32 = telling.0[path].values().sum();
             self.count(path, Unit::File) > 0 && 2 * counts.values().sum::<i32>() >= all
         });
-        has_new_file || 2 * found.size() > telling.size()
+        has_new_file || 2 * found.size() > telling.size() || telling.has_copy_in(gain, self)
+    }
+
+    /// Whether `gain` creates a file with nine tenths of the lines of one that `whole` creates, under another name.
+    fn has_copy_in(&self, gain: &Delta, whole: &Delta) -> bool {
+        let own = self.0.iter().filter(|(path, _)| whole.count(path, Unit::File) > 0);
+        own.into_iter().any(|(_, lines)| {
+            let all: i32 = lines.values().sum();
+            gain.paths().filter(|path| gain.count(path, Unit::File) > 0).any(|path| {
+                let found: i32 =
+                    lines.iter().map(|(unit, n)| overlap(*n, gain.count(path, *unit))).sum();
+                all >= 3 && 10 * found >= 9 * all
+            })
+        })
+    }
+
+    /// Whether it creates a file.
+    pub fn creates(&self) -> bool {
+        self.paths().any(|path| self.count(path, Unit::File) > 0)
     }
 
     /// Whether it is so small that other lines of the same files may equal its own by chance.

@@ -29,9 +29,9 @@ impl Series {
     pub fn discard(&mut self, works: &[WorkId], now: f64) -> Result<(), Vec<WorkId>> {
         let own = works.iter().flat_map(|work| self.steps_of(work));
         let own = Vec::from_iter(own.filter(|step| !step.is_taken()));
-        let offered = own.iter().filter(|step| step.is_offered());
+        let wanted = own.iter().filter(|step| step.wish != Wish::Discarded);
         let mut joined =
-            Vec::from_iter(offered.flat_map(|it| &it.results).map(|it| it.work.clone()));
+            Vec::from_iter(wanted.flat_map(|it| &it.results).map(|it| it.work.clone()));
         joined.retain(|work| !works.contains(work));
         if !joined.is_empty() {
             return Err(joined);

@@ -227,6 +227,13 @@ impl<I: Inquiry> Observer<'_, I> {
         }
         found.extend(overwritten);
         self.take(&found, &commit.id, Proof::Lines);
+        // Among steps that were taken, even a single line is no coincidence.
+        let rest = commit.delta.without(&self.explained);
+        for id in missing {
+            if self.is_wanted(id) && self.delta(id).shares_lines_with(&rest) {
+                self.set(id, Uptake::Part(commit.id.clone()));
+            }
+        }
         Ok(())
     }
 
@@ -234,7 +241,10 @@ impl<I: Inquiry> Observer<'_, I> {
     fn find_single_steps(&mut self, commit: &BaseCommit) -> Result<(), I::Error> {
         let current = self.steps.iter().filter(|step| step.wish != Wish::Replaced);
         let mut ids = self.untaken(current.map(|step| step.id).collect());
-        ids.retain(|id| self.delta(*id).paths().any(|path| commit.delta.touches(path)));
+        let is_touched = |delta: &Delta| delta.paths().any(|path| commit.delta.touches(path));
+        ids.retain(|id| {
+            is_touched(self.delta(*id)) || self.delta(*id).creates() && commit.delta.creates()
+        });
         for &id in &ids {
             let delta = self.delta(id);
             if !delta.shared_with(&self.gain).is_empty()
@@ -245,12 +255,15 @@ impl<I: Inquiry> Observer<'_, I> {
             }
         }
         for id in self.untaken(ids) {
-            let is_wanted = self.step(id).is_some_and(|it| it.is_offered() || it.hold().is_some());
-            if is_wanted && self.delta(id).is_partly_within(&self.gain) {
+            if self.is_wanted(id) && self.delta(id).is_partly_within(&self.gain) {
                 self.set(id, Uptake::Part(commit.id.clone()));
             }
         }
         Ok(())
+    }
+
+    fn is_wanted(&self, id: StepId) -> bool {
+        self.step(id).is_some_and(|step| step.is_offered() || step.hold().is_some())
     }
 
     fn is_in_place(&self, id: StepId, commit: &BaseCommit) -> Result<bool, I::Error> {

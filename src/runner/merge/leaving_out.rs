@@ -67,7 +67,8 @@ impl Merge<'_> {
             } else {
                 let names = listed(stage.results.iter().map(|it| &it.name));
                 say(&format!("leaving out {}: {why}", names.as_deref().unwrap_or("your commit")));
-                rebuild.hold(stage.step, &why);
+                rebuild
+                    .hold(stage.step, &format!("with {} at {base:.7}, {why}", request.base_branch));
             }
         };
 

@@ -7,7 +7,7 @@ use super::batches::{batch_members, batch_names, members_among};
 use super::limits::closed_for_good;
 use super::state_tokens::set_token;
 use super::submits::Submit;
-use super::tasks::settings_of;
+use super::tasks::{find_task, settings_of};
 use crate::domain::capability::{BEHIND, is_behind, is_paused, is_stacked_turn};
 use crate::domain::merge::{self, MergeRequest, base_branch, limit_name};
 use crate::domain::status::Status;
@@ -17,6 +17,7 @@ use crate::store::columns::JsonText;
 use crate::store::engine::{AnyConn, Query, at_one_moment, lock_keys, query};
 use crate::store::fragments::{Condition, Kept};
 use crate::store::prelude::*;
+use crate::store::rows::Run;
 use crate::store::schema::{
     leasehold_dependencies as dependencies, leasehold_replies as replies,
     leasehold_results as results, schedule_runs,
@@ -205,6 +206,22 @@ pub(crate) fn pending_merges() -> impl Query<Output = Vec<PendingMerge>> {
             (!is_paused(needs) && !is_behind(needs)).then_some(merge)
         };
         Ok(rows.into_iter().filter_map(pending).collect())
+    })
+}
+
+/// Reads the last merge, revert or rebuild that has ended under this limit.
+pub(crate) fn last_ended_merge(limit: String) -> impl Query<Output = Option<Run>> {
+    query("read the last merge of a branch", move |conn| {
+        let id: Option<String> = results::table
+            .inner_join(schedule_runs::table.on(schedule_runs::id.eq(results::task_id)))
+            .filter(results::merge_limit.eq(&limit))
+            .filter(schedule_runs::action_kind.eq(merge::KIND))
+            .filter(schedule_runs::ended_at.is_not_null())
+            .select(results::task_id)
+            .order(schedule_runs::ended_at.desc())
+            .first(conn)
+            .optional()?;
+        id.map_or(Ok(None), |id| find_task(id).run(conn))
     })
 }
 

@@ -157,16 +157,43 @@ impl Edit<'_> {
 
         let works = Vec::from_iter(companions.iter().chain([work]).map(|it| it.tree_id.clone()));
         if let Err(joined) = self.target.series.discard(&works, self.now) {
-            let advice = way_through(&before, work, Some(&joined));
+            let others = latest_versions(before.steps.iter())
+                .into_iter()
+                .filter(|it| joined.contains(&it.work));
+            let others = Vec::from_iter(others);
+            let names = listed(others.iter().map(|it| &it.name)).unwrap_or_default();
+            let ids = Vec::from_iter(others.iter().map(|it| short_id(&it.task))).join(" ");
             return Ok(Some(Verdict::Refused(format!(
-                "one repair has joined it with other work; {advice}"
+                "one repair has joined its lines with those of {names}; `leasehold discard {} {ids}` discards all of them, or a reply can remove its part",
+                short_id(&work.task_id)
             ))));
         }
-        self.derive()?;
+        let tip = self.derive()?;
         let blocked = self.newly_held(&before);
         let Some(Hold::Conflict(files)) = blocked.first().and_then(Step::hold) else {
             return Ok(None);
         };
+        if let Some(own) = blocked.iter().find(|step| step.results.is_empty()) {
+            // The user's commits may go too if they have only changed the work and undone it, so that nothing of them is lost.
+            let old_tip = before.tip.as_ref().unwrap_or(&before.base);
+            let lost = self.repository.changed(old_tip, &tip, &[])?;
+            let mut is_lossless = true;
+            for step in &blocked {
+                is_lossless &= step.results.is_empty()
+                    && self.repository.changed(&step.from, &step.commit, &[])?.is_disjoint(&lost);
+            }
+            if !is_lossless {
+                return Ok(Some(Verdict::Refused(format!(
+                    "your commit {:.10} builds on it{}; undo both on the merged branch, and discard it again",
+                    own.commit,
+                    in_files(files)
+                ))));
+            }
+            let ids = Vec::from_iter(blocked.iter().map(|step| step.id));
+            self.target.series.set_wish(&ids, &Wish::Discarded, self.now);
+            self.derive()?;
+            return Ok(None);
+        }
         let later =
             Vec::from_iter(blocked.iter().flat_map(|it| &it.results).map(|it| it.work.clone()));
         let advice = way_through(&before, work, Some(&later));
@@ -202,6 +229,21 @@ impl Edit<'_> {
         if let Some((Foundation { work: Work { name, .. }, .. }, why)) = discarded.or(doubtful) {
             return Ok(Some(Verdict::Refused(format!(
                 "it builds on {name}, which {why}; merge that first"
+            ))));
+        }
+
+        let discarded = self.target.series.steps_of(&work.tree_id);
+        let discarded =
+            discarded.iter().filter(|step| step.wish == Wish::Discarded && !step.is_taken());
+        let is_asked = |id: &WorkId| companions.iter().chain([&*work]).any(|it| it.tree_id == *id);
+        let unasked = Vec::from_iter(
+            discarded.flat_map(|step| &step.results).filter(|it| !is_asked(&it.work)),
+        );
+        if let Some(names) = listed(unasked.iter().map(|it| &it.name)) {
+            let ids = Vec::from_iter(unasked.iter().map(|it| short_id(&it.task))).join(" ");
+            return Ok(Some(Verdict::Refused(format!(
+                "one repair has joined it with {names}, which was discarded; `leasehold merge {} {ids}` brings back all of them",
+                short_id(&work.task_id)
             ))));
         }
 
@@ -301,7 +343,7 @@ impl Edit<'_> {
     /// Edits the series so that it offers this version. Returns the steps that it has restored or added.
     fn offer(&mut self, work: &Work, joined: Vec<Version>, squashes: bool) -> Result<Vec<StepId>> {
         let repository = self.repository;
-        let Pending { restored, replaced, again, own, .. } =
+        let Pending { restored, replaced, joined: inherited, again, own, .. } =
             repository.pending(&self.target, work)?;
         let Target { series, base, .. } = &mut self.target;
         series.set_wish(&replaced, &Wish::Replaced, self.now);
@@ -311,7 +353,12 @@ impl Edit<'_> {
             return Ok(ids);
         }
 
-        let results = Vec::from_iter([Version::from(work)].into_iter().chain(joined));
+        let mut results = vec![Version::from(work)];
+        for version in joined.into_iter().chain(inherited.into_iter().rev()) {
+            if results.iter().all(|known| known.work != version.work) {
+                results.push(version);
+            }
+        }
         let squashed = repository.message_of(work, &repository.credits(work)?)?;
         if !again.is_empty() {
             // Only the rest is offered. The part that the base has could conflict with later results.
@@ -446,6 +493,6 @@ fn way_through(series: &Series, work: &Work, needing: Option<&[WorkId]>) -> Stri
             "discard it together with the later work that needs it; `leasehold discard {own} {ids}` also takes out {names}, \
              and `leasehold merge TASK` brings one of those back, which may pay for a repair"
         ),
-        None => "undo the work on the merged branch yourself".into(),
+        None => "undo what needs it on the merged branch, and discard it again".into(),
     }
 }

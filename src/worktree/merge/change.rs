@@ -110,23 +110,38 @@ impl Record {
 }
 
 impl Repository {
-    /// The diff of unmerged work as its branch is now, and the tip of that branch.
+    /// The diff of work as its branch is now, and the tip of that branch. `None` for taken work, unless its branch has more than it.
     pub(crate) fn open_diff(
         &self,
         target: &Target,
         work: &Work,
         base_name: &str,
         limit: usize,
-    ) -> Result<(RawDiff, String)> {
+    ) -> Result<Option<(RawDiff, String)>> {
         let whole = self.extended(work)?;
         let head = whole.head.to_string();
+        let uptake = self.uptake(target, &whole)?;
+        // After a repair of several results, its branch has all of them, and its step only its own part.
+        if let Some(step) = target.series.steps_of(&work.tree_id).pop()
+            && step.version_of(&work.tree_id).is_some_and(|it| it.head == whole.head)
+            && !matches!(uptake, Uptake::Part(_))
+            && step.own.after != self.files_of(&head)?
+            && self.has(&step.commit)?
+        {
+            let turns = self.earlier_turns(&step.from, &work.tree_id, &target.base_branch)?;
+            let [from, to] = self.with_turns(&turns, step.from.to_string(), &step.commit)?;
+            return Ok(Some((compare(&self.git, &from, &to, limit)?, head)));
+        }
+        if matches!(uptake, Uptake::Taken(..)) {
+            return Ok(None);
+        }
         let mut start = self.code_of_others(work, &[&head], [&target.base_branch, base_name])?;
         if self.can_merge()? {
             let pending = self.pending(target, &whole)?;
-            if matches!(self.uptake(target, &whole)?, Uptake::Part(_)) {
+            if matches!(uptake, Uptake::Part(_)) {
                 let rest = self.apply_all(&target.base, &pending.changes)?;
                 if rest.is_clean {
-                    return Ok((compare(&self.git, &target.base, &rest.files, limit)?, head));
+                    return Ok(Some((compare(&self.git, &target.base, &rest.files, limit)?, head)));
                 }
             }
             if let Some(turn) = &pending.taken_turn {
@@ -135,7 +150,7 @@ impl Repository {
         }
         let turns = self.earlier_turns(&start, &work.tree_id, &target.base_branch)?;
         let [from, to] = self.with_turns(&turns, start, &head)?;
-        Ok((compare(&self.git, &from, &to, limit)?, head))
+        Ok(Some((compare(&self.git, &from, &to, limit)?, head)))
     }
 
     /// The changes between two versions of the same work. `whole` is the diff of the `latest`. Returns `None` if they are that

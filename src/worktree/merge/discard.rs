@@ -62,9 +62,12 @@ impl Repository {
                 let why = format!("it has entered {} meanwhile", merged_branch(base_branch));
                 return Err(WorktreeError::Failed(why));
             }
-        } else if steps.iter().any(|step| !step.is_taken() && step.wish != Wish::Discarded)
-            && series.discard(std::slice::from_ref(&work.tree_id), now).is_ok()
-        {
+        } else if steps.iter().any(|step| !step.is_taken() && step.wish != Wish::Discarded) {
+            if series.discard(std::slice::from_ref(&work.tree_id), now).is_err() {
+                return Err(WorktreeError::Failed(
+                    "one repair has joined it with other work".into(),
+                ));
+            }
             self.store_record(base_branch, &series, now)?;
         }
         Ok(())

@@ -24,7 +24,7 @@ impl Repository {
     pub(super) fn sides(&self, common: &str, sides: [Option<&str>; 2]) -> Result<Option<Sides>> {
         let read = |blob| self.git.run(["cat-file", "blob", blob]);
         let mut all = Sides { common: read(common)?, hunks: Vec::new() };
-        for side in sides {
+        for side in sides.into_iter().filter(|side| *side != Some(common)) {
             let Some(blob) = side else {
                 all.hunks.push(Hunk { old: 0..lines_of(&all.common).len(), new: Vec::new() });
                 continue;
@@ -38,6 +38,26 @@ impl Repository {
         all.hunks.sort_by_key(|Hunk { old, .. }| (old.start, old.end));
         Ok(Some(all))
     }
+
+    /// The lines of the blob `common` that the blob `changed` changes, or has put between conflict markers.
+    pub(super) fn places(&self, common: &str, changed: &str) -> Result<Vec<Range<usize>>> {
+        let Some(sides) = self.sides(common, [Some(changed), Some(common)])? else {
+            return Ok(vec![0..usize::MAX; 1]);
+        };
+        let mut places: Vec<Range<usize>> = Vec::new();
+        let mut is_in_conflict = false;
+        for Hunk { old, new } in sides.hunks {
+            match places.last_mut().filter(|_| is_in_conflict) {
+                Some(place) => place.end = old.end,
+                None => places.push(old),
+            }
+            let is_marker =
+                |line: &&&[u8]| line.starts_with(b"<<<<<<< ") || line.starts_with(b">>>>>>> ");
+            let last = lines_of(&new).iter().rfind(is_marker).map(|line| line[0]);
+            is_in_conflict = last.map_or(is_in_conflict, |mark| mark == b'<');
+        }
+        Ok(places)
+    }
 }
 
 impl Sides {
@@ -47,6 +67,22 @@ impl Sides {
             let both_add = !first.new.is_empty() && !second.new.is_empty();
             first.old.end > second.old.start || first.old.end == second.old.start && both_add
         })
+    }
+
+    /// Applies the hunks that do not touch the places `own`. `None` if one of those touches the places of `others` too.
+    pub(super) fn without(
+        mut self,
+        own: &[Range<usize>],
+        others: &[Range<usize>],
+    ) -> Option<Vec<u8>> {
+        let touches = |hunk: &Hunk, places: &[Range<usize>]| {
+            places.iter().any(|place| place.start <= hunk.old.end && hunk.old.start <= place.end)
+        };
+        if self.hunks.iter().any(|hunk| touches(hunk, own) && touches(hunk, others)) {
+            return None;
+        }
+        self.hunks.retain(|hunk| !touches(hunk, own));
+        Some(self.combined())
     }
 
     /// Applies the changes of both sides. If both have replaced the same lines, the result has both replacements.

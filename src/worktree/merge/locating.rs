@@ -20,6 +20,8 @@ pub(crate) struct BranchFacts {
     pub rank: Option<usize>,
     /// The place of its first step, also if that is held or discarded.
     pub place: Option<usize>,
+    /// Whether one repair has joined it with other work, so that only a merge task can discard it.
+    pub is_joined: bool,
     pub has_branch: bool,
     /// The directory in which that branch is checked out.
     pub checkout: Option<String>,
@@ -125,6 +127,7 @@ impl Repository {
                 ),
                 rank: steps.iter().rfind(is_in_branch).and_then(place_of),
                 place: steps.first().and_then(place_of),
+                is_joined: steps.iter().any(|step| step.results.len() > 1 && !step.is_taken()),
                 has_branch: branch.is_some(),
                 checkout: branch.and_then(|(_, branch)| branch.checkout.clone()),
                 is_extended: work.head != sought.work.head,

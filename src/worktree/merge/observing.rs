@@ -12,6 +12,9 @@ use crate::worktree::{Result, WorktreeError};
 /// More would not fit on a command line.
 const MAX_PATHS: usize = 1000;
 
+/// How many of the files that the base has added are compared with those of the steps.
+const MAX_NEW_FILES: usize = 100;
+
 /// The parents of some commits.
 pub(super) struct Graph(HashMap<CommitId, Vec<CommitId>>);
 
@@ -60,7 +63,15 @@ impl Repository {
             let steps = Vec::from_iter(series.steps.iter().filter(|step| !step.is_expired(now)));
             let found = self.deltas(&Vec::from_iter(steps.iter().map(|step| &step.placed)))?;
             deltas = steps.iter().map(|step| step.id).zip(found).collect();
-            self.read_changes(&mut commits, &graph, deltas.values())?;
+            let mut paths = BTreeSet::from_iter(deltas.values().flat_map(Delta::paths));
+            // The user may have given a new file another name.
+            let mut added = BTreeSet::new();
+            if steps.iter().any(|step| !step.is_taken() && deltas[&step.id].creates()) {
+                let found = self.changed(&series.base, base, &["--no-renames", "--diff-filter=A"]);
+                added = self.unless_partial(found)?.unwrap_or_default();
+            }
+            paths.extend(added.iter().take(MAX_NEW_FILES));
+            self.read_changes(&mut commits, &graph, &paths)?;
         }
         observe(series, &Vec::from_iter(&commits), &deltas, self, now)
     }
@@ -89,14 +100,14 @@ impl Repository {
         Ok(found.into_iter().map(|(_, delta)| delta).collect())
     }
 
-    /// Reads what these commits change in the files of `steps`.
-    pub(super) fn read_changes<'a>(
+    /// Reads what these commits change in these files.
+    pub(super) fn read_changes(
         &self,
         commits: &mut [BaseCommit],
         graph: &Graph,
-        steps: impl Iterator<Item = &'a Delta>,
+        paths: &BTreeSet<&String>,
     ) -> Result<()> {
-        let mut paths = BTreeSet::from_iter(steps.flat_map(Delta::paths).map(String::as_str));
+        let mut paths = Vec::from_iter(paths.iter().map(|path| path.as_str()));
         let (Some(first), Some(last), false) = (commits.first(), commits.last(), paths.is_empty())
         else {
             return Ok(());
@@ -105,7 +116,6 @@ impl Repository {
         if paths.len() > MAX_PATHS || paths.iter().any(is_garbled) {
             paths.clear();
         }
-        let paths = Vec::from_iter(paths);
         let change = |commit: &CommitId, since: &CommitId| match graph.parents(since).first() {
             Some(parent) => format!("{commit} {parent}\n"),
             None => format!("{commit}\n"),

@@ -29,6 +29,8 @@ pub(super) struct Pending {
     pub restored: Vec<StepId>,
     /// The steps that the version makes obsolete.
     pub replaced: Vec<StepId>,
+    /// The other results of those steps. The change of this version has theirs too.
+    pub joined: Vec<Version>,
     /// The changes of earlier turns that need a new step: the base has only a part of them, or has reverted them.
     pub again: Vec<Change>,
     /// The change since its last step. Absent if this version has one.
@@ -298,16 +300,17 @@ impl Pending {
                 self.changes.push(change);
             }
             (Uptake::Part(_) | Uptake::Reverted(_), _) => {
-                self.replaced.push(step.id);
+                self.replace(step);
                 self.add_again(change);
             }
         }
     }
 
-    /// The new version has this step's change too. A step that other work shares stays.
+    /// The new version has this step's change too. An offered step that other work shares stays.
     fn replace(&mut self, step: &Step) {
-        if !step.is_taken() && step.results.len() == 1 {
+        if !step.is_taken() && !(step.is_offered() && step.results.len() > 1) {
             self.replaced.push(step.id);
+            self.joined.extend_from_slice(&step.results);
         }
     }
 

@@ -12,13 +12,13 @@ use crate::worktree::Result;
 
 /// One version of a conflicting file.
 #[derive(Clone, Copy)]
-struct Version<'a> {
-    mode: &'a str,
-    blob: &'a str,
+pub(super) struct Version<'a> {
+    pub mode: &'a str,
+    pub blob: &'a str,
 }
 
 /// What becomes of a conflicting file.
-enum Resolution<'a> {
+pub(super) enum Resolution<'a> {
     Text { mode: &'a str, text: Vec<u8> },
     Take(Version<'a>),
     Delete,
@@ -107,7 +107,7 @@ impl Repository {
     }
 
     /// Resolves the files that `decide` can. The others keep their conflict markers.
-    fn resolve(
+    pub(super) fn resolve(
         &self,
         merged: Merged,
         decide: impl for<'a> Fn(&OsStr, Versions<'a>) -> Result<Resolution<'a>>,

@@ -5,7 +5,8 @@
 //! split       main───a'──b'──c'     b' is R without c, and a' is b' without b
 //! ```
 
-use super::repository::Repository;
+use super::repository::{Merged, Repository};
+use super::resolving::Resolution;
 use crate::domain::series::{Series, Step, StepId, Wish};
 use crate::worktree::Result;
 
@@ -25,9 +26,19 @@ impl Repository {
         let mut results = whole.results.clone();
         let mut separate = Vec::new();
         let mut replaced = Vec::new();
-        for member in series.steps.iter().rev().filter(|step| members.contains(&step.id)) {
-            let without = self.apply_exactly(&files, &member.commit, &member.from)?;
+        let members = Vec::from_iter(series.steps.iter().filter(|step| members.contains(&step.id)));
+        // What the repaired work itself had changed.
+        let own =
+            series.steps.iter().filter(|it| it.wish == Wish::Replaced && it.shares_work(&whole));
+        let mut staying = Vec::from_iter(own.chain(members.iter().copied()));
+        for member in members.into_iter().rev() {
+            staying.retain(|step| step.id != member.id);
+            let mut without = self.apply_exactly(&files, &member.commit, &member.from)?;
             if !without.is_clean {
+                without = self.without_resolution(without, &whole.from, member, &staying)?;
+            }
+            if !without.is_clean {
+                staying.push(member);
                 // The turns come newest first, and a step names the latest one of each piece of work.
                 let new = member
                     .results
@@ -66,5 +77,37 @@ impl Repository {
             }));
         }
         Ok(ids)
+    }
+
+    /// Completes the revert of a member in the files where its lines were resolved: there, the changes of `base` that lie in the
+    /// member's places are undone. A change that also lies in the place of a step that stays cannot be, and the conflict remains.
+    fn without_resolution(
+        &self,
+        reverted: Merged,
+        base: &str,
+        member: &Step,
+        staying: &[&Step],
+    ) -> Result<Merged> {
+        let applied = |step: &Step| Ok(self.merge_exactly(&step.from, [base, &step.commit])?.files);
+        let own = applied(member)?;
+        let others = staying.iter().map(|step| applied(step)).collect::<Result<Vec<_>>>()?;
+        self.resolve(reverted, |path, versions| {
+            let blob = |files: &str| self.git.resolve(&format!("{files}:{}", path.display()));
+            let (Some(resolved), Some(original)) = (versions[1], blob(base)?) else {
+                return Ok(Resolution::Unresolved);
+            };
+            let places = |files: &str| match blob(files)? {
+                Some(changed) => self.places(&original, &changed),
+                None => Ok(vec![0..usize::MAX; 1]),
+            };
+            let others = others.iter().map(|files| places(files)).collect::<Result<Vec<_>>>()?;
+            let sides = self.sides(&original, [Some(resolved.blob), Some(&original)])?;
+            let own = places(&own)?;
+            let text = sides.and_then(|sides| sides.without(&own, &others.concat()));
+            Ok(text.map_or(Resolution::Unresolved, |text| Resolution::Text {
+                mode: resolved.mode,
+                text,
+            }))
+        })
     }
 }

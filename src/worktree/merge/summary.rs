@@ -28,6 +28,12 @@ pub(crate) struct BranchSummary {
     pub has_base_moved: bool,
     /// The work that it holds and the base lacks, oldest first.
     pub offered: Vec<Version>,
+    /// The names of the work that it has had to leave out.
+    pub left_out: Vec<String>,
+    /// How many commits of the user it has.
+    pub own_commits: usize,
+    /// Why it must not move now.
+    pub checked_out: Option<String>,
 }
 
 /// What a worker must do about a merged branch.
@@ -92,6 +98,9 @@ impl Repository {
             is_due: target.is_due(),
             has_base_moved: series.base != target.base,
             offered: offered.into_iter().cloned().collect(),
+            left_out: latest_versions(series.held()).iter().map(|it| it.name.clone()).collect(),
+            own_commits: series.offered().filter(|step| step.results.is_empty()).count(),
+            checked_out: self.checked_out(&merged_branch(&target.base_branch)),
         })
     }
 

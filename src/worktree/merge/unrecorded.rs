@@ -9,7 +9,7 @@ use super::record::Target;
 use super::repository::Repository;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::Work;
-use crate::domain::series::{BaseCommit, Deltas, Link, Series, Span, Step, Uptake, observe};
+use crate::domain::series::{BaseCommit, Delta, Deltas, Link, Series, Span, Step, Uptake, observe};
 use crate::domain::work::ids::CommitId;
 use crate::worktree::Result;
 
@@ -110,7 +110,7 @@ impl Repository {
         let common = self.ask(&[&["merge-base", "--octopus"], &starts[..]].concat())?;
         let graph = self.graph(&starts, Some(&*common).filter(|it| !it.is_empty()))?;
         let mut commits = graph.line(&target.base);
-        self.read_changes(&mut commits, &graph, deltas.values())?;
+        self.read_changes(&mut commits, &graph, &deltas.values().flat_map(Delta::paths).collect())?;
         let places = commits.iter().enumerate();
         let places =
             HashMap::from_iter(places.flat_map(|(n, it)| it.brings.iter().map(move |id| (id, n))));

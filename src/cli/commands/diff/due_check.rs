@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use clap::Command;
-use leasehold::client::MergedBranch;
+use leasehold::client::{MergedBranch, WorkReason};
 use leasehold::internal::domain::status::Status;
 use leasehold::internal::runtime::only_merges;
 use leasehold::internal::store::Run;
@@ -58,7 +58,25 @@ pub(super) async fn run(
     if let Some(runtime) = own_worker {
         runtime.handle().idle().await?;
     }
-    refusal.map_or(Ok(()), Err)
+    refusal.map_or(Ok(()), Err)?;
+
+    // The user has reviewed the branch with these results.
+    let mut left_out = Vec::new();
+    for result in branch.results.iter().filter(|result| result.state.is_some()) {
+        if queue.work_state(&queue.task(&result.task).await?).await?.reason == WorkReason::SetAside
+        {
+            left_out.push(&*result.name);
+        }
+    }
+    if left_out.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::Refused(format!(
+        "{} has just left out {}, since {} has changed; `leasehold report` says why. To accept the branch without that, repeat this command",
+        branch.branch,
+        left_out.join(", "),
+        branch.base_branch
+    )))
 }
 
 /// Returns the task when it has ended. `None` if nothing runs it.

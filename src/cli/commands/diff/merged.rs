@@ -125,7 +125,7 @@ fn choose(mut branches: Vec<MergedBranch>, name: Option<&str>) -> Result<MergedB
     match branches.pop() {
         Some(branch) if branches.is_empty() => Ok(branch),
         _ if all.is_empty() => Err(Failure::Refused(
-            "no merged branch has work that you have not taken; `leasehold report` lists the open results".into(),
+            "no merged branch has work to take; `leasehold report` lists the open results, and those that were left out".into(),
         )),
         _ => Err(Failure::Refused(format!(
             "name one of the merged branches, from its repository: {}",
