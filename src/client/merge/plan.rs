@@ -210,7 +210,8 @@ impl Queue {
         let seen = [&stored.task, &latest].map(|task| task.grounds().attention).concat();
         let request = MergeRequest {
             has_new_check: options.check.is_some(),
-            is_restored: matches!(result.state, ResultState::Discarded | ResultState::Deleted),
+            is_restored: entry.git.branch.is_out
+                || matches!(result.state, ResultState::Discarded | ResultState::Deleted),
             base_branch: base_branch.into(),
             limit: limit_name(&stored.tree.repository, base_branch),
             ..stored.into()

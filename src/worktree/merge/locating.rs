@@ -8,7 +8,7 @@ use super::repository::Repository;
 use super::unrecorded::Sighting;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::Work;
-use crate::domain::series::{Hold, Series, Step, Uptake, Version, latest_versions, place};
+use crate::domain::series::{Hold, Series, Step, Uptake, Version, Wish, latest_versions, place};
 use crate::domain::work::facts::Location;
 use crate::worktree::{Result, listed};
 
@@ -22,6 +22,8 @@ pub(crate) struct BranchFacts {
     pub place: Option<usize>,
     /// Whether one repair has joined it with other work, so that only a merge task can discard it.
     pub is_joined: bool,
+    /// Whether the series has it as discarded, as after a restore that has failed.
+    pub is_out: bool,
     pub has_branch: bool,
     /// The directory in which that branch is checked out.
     pub checkout: Option<String>,
@@ -128,6 +130,7 @@ impl Repository {
                 rank: steps.iter().rfind(is_in_branch).and_then(place_of),
                 place: steps.first().and_then(place_of),
                 is_joined: steps.iter().any(|step| step.results.len() > 1 && !step.is_taken()),
+                is_out: steps.iter().any(|step| step.wish == Wish::Discarded && step.is_open()),
                 has_branch: branch.is_some(),
                 checkout: branch.and_then(|(_, branch)| branch.checkout.clone()),
                 is_extended: work.head != sought.work.head,
