@@ -5,10 +5,11 @@ use serde::Serialize;
 
 use super::phrases::outcome_of;
 use super::{Report, ReportedTask};
-use crate::domain::merge::{Checked, ResultState, merged_branch};
+use crate::domain::merge::{ResultState, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::words::{listed, plural, short_id};
 use crate::domain::work::advice::{Destination, Hindrance, step_for_merged};
+use crate::domain::work::checked::Checked;
 use crate::domain::work::state::WorkState;
 use crate::store::Run;
 use crate::worktree::BranchSummary;

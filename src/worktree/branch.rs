@@ -4,13 +4,14 @@
 
 use std::collections::HashMap;
 use std::fs;
+use std::path::Path;
 use std::time::Duration;
 
 use super::Result;
 use super::git::Git;
-use super::merge::rebased_branches;
 use super::tree::Tree;
 use crate::domain::worktree::{BranchPlace, Worktree, branch_stem};
+use crate::process::disk::children;
 
 const PREFIX: &str = "leasehold";
 /// A file in a git directory. It says that the branches are copied to a disk that ignores case.
@@ -212,6 +213,22 @@ pub(super) fn owns(git: &Git, name: &str, tree_id: &str) -> Result<bool> {
 
 pub(super) fn marker(tree_id: &str) -> String {
     format!("leasehold: task {tree_id}")
+}
+
+/// The branches that a rebase or a bisection will return to, each with its checkout. git lists those as not checked out.
+pub(super) fn rebased_branches(common_dir: &Path) -> HashMap<String, String> {
+    let mut branches = HashMap::new();
+    for git_dir in children(&common_dir.join("worktrees")).into_iter().chain([common_dir.into()]) {
+        for file in ["rebase-merge/head-name", "rebase-apply/head-name", "BISECT_START"] {
+            // Nearly always, the file does not exist.
+            let Ok(name) = fs::read_to_string(git_dir.join(file)) else { continue };
+            let link = fs::read_to_string(git_dir.join("gitdir"));
+            let dot_git = link.map_or(git_dir.clone(), |link| git_dir.join(link.trim_end()));
+            let checkout = dot_git.parent().unwrap_or(&dot_git).to_string_lossy().into_owned();
+            branches.insert(name.trim_end().trim_start_matches("refs/heads/").into(), checkout);
+        }
+    }
+    branches
 }
 
 /// The branches whose names begin with `leasehold`.

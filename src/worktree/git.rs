@@ -21,7 +21,6 @@ use rustix::process::{Pid, Signal};
 use rustix::time::Timespec;
 use tempfile::TempDir;
 
-use super::settings::{self, Settings};
 use super::{Result, WorktreeError};
 use crate::process::children::signal_group;
 use crate::process::program;
@@ -179,10 +178,13 @@ impl Git {
         Ok(self.settings()?.iter().filter(|(key, _)| is_program(key)).cloned().collect())
     }
 
-    /// Reads the repository's configuration, without the [settings](Git::setting) of this value.
-    pub(super) fn settings(&self) -> Result<Arc<Settings>> {
-        let git = Git { config: Vec::new(), output: None, ..self.clone() };
-        settings::read(self, || git.run(["config", "-z", "--list"]))
+    /// Runs `git config -z --list`, without the [settings](Git::setting) of this value.
+    pub(super) fn list_settings(&self) -> Result<Vec<u8>> {
+        Git { config: Vec::new(), output: None, ..self.clone() }.run(["config", "-z", "--list"])
+    }
+
+    pub(super) fn directory(&self) -> &Path {
+        &self.directory
     }
 
     /// Turns off configured hooks, and all filters but the `trusted` ones. Those of git-lfs must run.
@@ -226,12 +228,8 @@ impl Git {
         self.call(args, usize::MAX, true)
     }
 
-    /// The git directory that all worktrees of the repository share.
-    pub fn common_dir(&self) -> Result<PathBuf> {
-        settings::common_dir(self, &self.directory, || self.find_common_dir())
-    }
-
-    fn find_common_dir(&self) -> Result<PathBuf> {
+    /// As [`Git::common_dir`], but always asks git.
+    pub(super) fn find_common_dir(&self) -> Result<PathBuf> {
         let output = self.run(["rev-parse", "--path-format=absolute", "--git-common-dir"])?;
         Some(PathBuf::from(OsStr::from_bytes(output.trim_ascii_end())))
             .filter(|path| path.is_absolute())

@@ -40,52 +40,54 @@ static KNOWN: Mutex<Vec<(Sources, Instant, Arc<Settings>)>> = Mutex::new(Vec::ne
 /// The checkouts whose `.git` git has recently accepted as their repository.
 static ACCEPTED: Mutex<Vec<(PathBuf, Instant)>> = Mutex::new(Vec::new());
 
-/// `find` asks git for the common directory of `checkout`, unless the answer is known.
-pub(super) fn common_dir(
-    git: &Git,
-    checkout: &Path,
-    find: impl FnOnce() -> Result<PathBuf>,
-) -> Result<PathBuf> {
-    let own = checkout.join(".git");
-    let mut accepted = ACCEPTED.lock().unwrap_or_else(PoisonError::into_inner);
-    accepted.retain(|(_, at)| at.elapsed() < MAX_AGE);
-    let is_accepted =
-        git.own_value("GIT_DIR").is_none() && accepted.iter().any(|(it, _)| *it == own);
-    drop(accepted);
-    if is_accepted && own.join("HEAD").exists() {
-        return Ok(own);
+impl Git {
+    /// The git directory that all worktrees of the repository share.
+    pub fn common_dir(&self) -> Result<PathBuf> {
+        let own = self.directory().join(".git");
+        let mut accepted = ACCEPTED.lock().unwrap_or_else(PoisonError::into_inner);
+        accepted.retain(|(_, at)| at.elapsed() < MAX_AGE);
+        let is_accepted =
+            self.own_value("GIT_DIR").is_none() && accepted.iter().any(|(it, _)| *it == own);
+        drop(accepted);
+        if is_accepted && own.join("HEAD").exists() {
+            return Ok(own);
+        }
+        let found = self.find_common_dir()?;
+        if found == own {
+            ACCEPTED.lock().unwrap_or_else(PoisonError::into_inner).push((own, Instant::now()));
+        }
+        Ok(found)
     }
-    let found = find()?;
-    if found == own {
-        ACCEPTED.lock().unwrap_or_else(PoisonError::into_inner).push((own, Instant::now()));
-    }
-    Ok(found)
-}
 
-/// `list` runs `git config -z --list`, unless the answer is known.
-pub(super) fn read(git: &Git, list: impl FnOnce() -> Result<Vec<u8>>) -> Result<Arc<Settings>> {
-    let sources = sources_of(git);
-    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    known.retain(|(_, at, _)| at.elapsed() < MAX_AGE);
-    if let Some((.., settings)) = known.iter().find(|(it, ..)| Some(it) == sources.as_ref()) {
-        return Ok(Arc::clone(settings));
+    /// The repository's configuration, without the [settings](Git::setting) of this value.
+    pub(super) fn settings(&self) -> Result<Arc<Settings>> {
+        let sources = sources_of(self);
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        known.retain(|(_, at, _)| at.elapsed() < MAX_AGE);
+        if let Some((.., settings)) = known.iter().find(|(it, ..)| Some(it) == sources.as_ref()) {
+            return Ok(Arc::clone(settings));
+        }
+        // A dead mount must not block the questions about other repositories.
+        drop(known);
+        let setting = |entry: &OsStr| {
+            let mut parts =
+                entry.as_bytes().splitn(2, |byte| *byte == b'\n').map(OsStr::from_bytes);
+            (
+                parts.next().unwrap_or_default().into(),
+                parts.next().unwrap_or("true".as_ref()).into(),
+            )
+        };
+        let settings = Arc::new(Settings::from_iter(fields(&self.list_settings()?).map(setting)));
+        // Those lead to further files, which may lie in the repository or depend on the worktree.
+        let has_more_files = settings.iter().any(|(key, _)| {
+            key.as_bytes().starts_with(b"include") || key == "extensions.worktreeconfig"
+        });
+        if let Some(sources) = sources.filter(|_| !has_more_files) {
+            let entry = (sources, Instant::now(), Arc::clone(&settings));
+            KNOWN.lock().unwrap_or_else(PoisonError::into_inner).push(entry);
+        }
+        Ok(settings)
     }
-    // A dead mount must not block the questions about other repositories.
-    drop(known);
-    let setting = |entry: &OsStr| {
-        let mut parts = entry.as_bytes().splitn(2, |byte| *byte == b'\n').map(OsStr::from_bytes);
-        (parts.next().unwrap_or_default().into(), parts.next().unwrap_or("true".as_ref()).into())
-    };
-    let settings = Arc::new(Settings::from_iter(fields(&list()?).map(setting)));
-    // Those lead to further files, which may lie in the repository or depend on the worktree.
-    let has_more_files = settings.iter().any(|(key, _)| {
-        key.as_bytes().starts_with(b"include") || key == "extensions.worktreeconfig"
-    });
-    if let Some(sources) = sources.filter(|_| !has_more_files) {
-        let entry = (sources, Instant::now(), Arc::clone(&settings));
-        KNOWN.lock().unwrap_or_else(PoisonError::into_inner).push(entry);
-    }
-    Ok(settings)
 }
 
 /// `None` if only git can find the repository, or its file cannot be read.

@@ -23,7 +23,7 @@ pub(crate) use delta::{Delta, parse_deltas};
 pub(crate) use derive::{Applied, Builder, History, NewCommit, derive, place};
 pub(crate) use observe::{BaseCommit, Deltas, Fit, Inquiry, observe};
 
-use crate::domain::tasks::merge::{Checked, Work};
+use crate::domain::work::checked::Checked;
 use crate::domain::work::ids::{CommitId, TaskId, WorkId};
 
 /// How long a discarded step can be restored, and a taken one is watched for a revert.
@@ -169,19 +169,6 @@ impl Uptake {
             Uptake::Taken(commit, _) | Uptake::Part(commit) | Uptake::Reverted(commit) => {
                 Some(commit)
             }
-        }
-    }
-}
-
-impl From<&Work> for Version {
-    fn from(work: &Work) -> Version {
-        Version {
-            work: work.tree_id.clone(),
-            task: work.task_id.clone(),
-            name: work.name.clone(),
-            base: work.base.clone(),
-            head: work.head.clone(),
-            is_unchecked: false,
         }
     }
 }

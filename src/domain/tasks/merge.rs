@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use next::{Ended, Next, next_step};
 
-use crate::domain::series::Series;
+use crate::domain::series::{Series, Version};
 use crate::domain::stored_text;
 use crate::domain::text::fnv::fnv;
 use crate::domain::text::json::{self, Map};
@@ -146,6 +146,19 @@ pub(crate) struct Work {
     pub description: Description,
 }
 
+impl From<&Work> for Version {
+    fn from(work: &Work) -> Version {
+        Version {
+            work: work.tree_id.clone(),
+            task: work.task_id.clone(),
+            name: work.name.clone(),
+            base: work.base.clone(),
+            head: work.head.clone(),
+            is_unchecked: false,
+        }
+    }
+}
+
 /// What the commit of a result says.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Description {
@@ -189,40 +202,6 @@ pub(crate) struct Candidate {
     /// Whether a user has accepted a check with warnings.
     pub accepts_doubts: bool,
     pub verdict: Option<Verdict>,
-}
-
-/// What the checks of a merge have shown.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Checked {
-    /// None of its tasks has a check.
-    Nothing,
-    Passed,
-    /// They have passed, but may not have seen this code. The text follows [`stored_text::PASSED`].
-    Doubted(String),
-}
-
-impl Checked {
-    /// The form in the reflog and in a report.
-    pub fn text(&self) -> String {
-        match self {
-            Checked::Nothing => stored_text::NOT_CHECKED.into(),
-            Checked::Passed => stored_text::PASSED.into(),
-            Checked::Doubted(doubts) => format!("{}{doubts}", stored_text::PASSED),
-        }
-    }
-
-    pub fn is_doubted(&self) -> bool {
-        matches!(self, Checked::Doubted(_))
-    }
-
-    pub fn parse(text: &str) -> Checked {
-        match text.strip_prefix(stored_text::PASSED) {
-            None => Checked::Nothing,
-            Some("") => Checked::Passed,
-            Some(doubts) => Checked::Doubted(doubts.into()),
-        }
-    }
 }
 
 /// The result of an attempt to merge.

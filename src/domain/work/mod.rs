@@ -14,6 +14,7 @@
 //! | What do scripts get? | [`released`] |
 
 pub(crate) mod advice;
+pub(crate) mod checked;
 pub(crate) mod evidence;
 pub(crate) mod facts;
 pub(crate) mod ids;

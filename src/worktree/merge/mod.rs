@@ -36,5 +36,4 @@ pub(crate) use locating::{BranchFacts, BuildsOn, Search, Sought};
 pub(crate) use pending::Foundation;
 pub(crate) use rebuild::{Rebuild, Stage};
 pub(crate) use repository::Repository;
-pub(in crate::worktree) use repository::rebased_branches;
 pub(crate) use summary::{BranchSummary, Seat, Tips, Upkeep};

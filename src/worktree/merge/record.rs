@@ -10,8 +10,9 @@ use std::io;
 use super::repository::{Repository, SERIES};
 use super::trailers::is_id;
 use crate::clock::{Clock, SystemClock};
-use crate::domain::merge::{Checked, merged_branch};
+use crate::domain::merge::merged_branch;
 use crate::domain::series::{Offer, Series, latest_versions};
+use crate::domain::work::checked::Checked;
 use crate::domain::work::ids::CommitId;
 use crate::worktree::{Result, WorktreeError};
 

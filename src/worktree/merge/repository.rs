@@ -14,9 +14,9 @@ use tempfile::TempDir;
 use crate::domain::merge::{Work, merged_branch};
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::CommitId;
-use crate::process::disk::{children, found};
+use crate::process::disk::found;
 use crate::process::login::temp_dir;
-use crate::worktree::branch::owns;
+use crate::worktree::branch::{owns, rebased_branches};
 use crate::worktree::commit::with_identity;
 use crate::worktree::git::{Git, fields};
 use crate::worktree::origin::TIMEOUT;
@@ -65,22 +65,6 @@ pub(super) struct Merged {
 /// The path in one of [`Merged::stages`].
 pub(super) fn path_of(stage: &OsStr) -> &OsStr {
     OsStr::from_bytes(stage.as_bytes().splitn(2, |byte| *byte == b'\t').last().unwrap_or_default())
-}
-
-/// The branches that a rebase or a bisection will return to, each with its checkout. git lists those as not checked out.
-pub(in crate::worktree) fn rebased_branches(common_dir: &Path) -> HashMap<String, String> {
-    let mut branches = HashMap::new();
-    for git_dir in children(&common_dir.join("worktrees")).into_iter().chain([common_dir.into()]) {
-        for file in ["rebase-merge/head-name", "rebase-apply/head-name", "BISECT_START"] {
-            // Nearly always, the file does not exist.
-            let Ok(name) = fs::read_to_string(git_dir.join(file)) else { continue };
-            let link = fs::read_to_string(git_dir.join("gitdir"));
-            let dot_git = link.map_or(git_dir.clone(), |link| git_dir.join(link.trim_end()));
-            let checkout = dot_git.parent().unwrap_or(&dot_git).to_string_lossy().into_owned();
-            branches.insert(name.trim_end().trim_start_matches("refs/heads/").into(), checkout);
-        }
-    }
-    branches
 }
 
 fn private_directory() -> Result<TempDir> {

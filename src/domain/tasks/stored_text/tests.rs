@@ -1,7 +1,8 @@
 use super::*;
 use crate::domain::tasks::agent_outcome::{AgentOutcome, Declared};
 use crate::domain::tasks::ending::{Ending, Execution};
-use crate::domain::tasks::merge::{Checked, MergeRequest};
+use crate::domain::tasks::merge::MergeRequest;
+use crate::domain::work::checked::Checked;
 
 fn check(end: CommandEnd, timeout: f64) -> Unmet {
     Unmet::Check { name: r#""echo "a" b""#.into(), timeout, end }
