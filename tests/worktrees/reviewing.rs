@@ -23,6 +23,30 @@ fn the_last_turn_has_its_repair_but_nothing_of_the_base() {
 }
 
 #[test]
+fn a_merged_reply_shows_its_own_lines_before_and_after_it_is_taken() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.agent("other", &["--merge", "--no-squash"], "touch other");
+        repo.agent("t", &["--merge", "--no-squash"], "echo 1 >first; touch second");
+        repo.work();
+        let check = |last_lines| {
+            assert_eq!(repo.run(&["diff", "t", "--name-only"]), "first\nsecond");
+            assert_eq!(repo.run(&["diff", "t", "--last-turn", "--name-only"]), "first");
+            assert_has(repo.run(&["diff", "t", "--last-turn"]), last_lines);
+        };
+        repo.run(&["reply", "t", "echo 2 >first"]);
+        repo.work();
+        check("@@\n-1\n+2");
+
+        repo.run(&["reply", "t", &format!("git merge -q --no-edit {MERGED}; echo 3 >first")]);
+        repo.work();
+        check("@@\n-2\n+3");
+        repo.sh(&format!("git merge -q {MERGED}"));
+        check("@@\n-2\n+3");
+    });
+}
+
+#[test]
 fn the_merged_branch_lists_its_commits_and_which_version_was_reviewed() {
     in_repo_on_engines(|repo| {
         repo.with_identity();

@@ -318,6 +318,21 @@ fn without_stack_only_update_base_brings_new_commits_to_a_reply() {
 }
 
 #[test]
+fn a_turn_that_only_takes_in_the_base_does_not_make_the_work_taken() {
+    in_repo(|repo| {
+        repo.agent("task", &[], "echo 1 >first");
+        repo.commit("echo 2 >helper");
+        repo.run(&["reply", "task", "--update-base", "true"]);
+        repo.work();
+        repo.run(&["reply", "task", "echo 3 >second"]);
+        repo.work();
+        repo.run(&["merge", "task"]);
+        repo.work();
+        assert_eq!(repo.changes(MERGED), "A first A second");
+    });
+}
+
+#[test]
 fn an_agent_that_will_lack_the_code_of_an_awaited_task_is_warned_of() {
     in_repo(|repo| {
         repo.merging_agent("model", &[], "touch model");

@@ -93,7 +93,7 @@ pub struct MergePlan {
 
 /// A merge or a revert. `task` is a copy of the one with the result, and `failed` the id of an earlier merge.
 struct NewMerge {
-    request: MergeRequest,
+    request: Box<MergeRequest>,
     task: Box<NewTask>,
     failed: Option<String>,
     new_base: Option<NewBase>,

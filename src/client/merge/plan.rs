@@ -315,7 +315,7 @@ impl Queue {
             branch: request.base_branch.clone(),
         });
         Ok(Step::Queue(NewMerge {
-            request,
+            request: Box::new(request),
             task,
             failed: failed.map(|last| last.id.clone()),
             new_base,

@@ -183,10 +183,13 @@ impl Repository {
                 ..Work::default()
             };
             let bases = [base_branch(&latest.base_name), &latest.base_name];
-            let known = Work { base: CommitId::new(&latest.base), ..work(earlier) };
-            let taken_in = self.code_of_others(&known, &[&latest.head], bases)?;
-            let from = self.code_of_others(&work(earlier), &[&earlier.head], bases)?;
-            let turns = self.turns_in(&taken_in, &from, &known.tree_id)?;
+            let mut taken_in = self.code_of_others(&work(latest), &[&latest.head], bases)?;
+            let mut from = self.code_of_others(&work(earlier), &[&earlier.head], bases)?;
+            // Once the user has merged the last turn, the base branch no longer tells its commits from those of others.
+            if self.is_ancestor(&latest.head, &taken_in)? {
+                (from, taken_in) = (self.recorded_start(earlier)?, self.recorded_start(latest)?);
+            }
+            let turns = self.turns_in(&taken_in, &from, &WorkId::new(&latest.tree_id))?;
             start = if turns.iter().any(|(_, version)| *version.head == earlier.head) {
                 taken_in
             } else {
@@ -198,6 +201,15 @@ impl Repository {
         let is_whole =
             self.has(&whole.from)? && self.files_of(&whole.from)? == self.files_of(&start)?;
         Ok((!is_whole).then(|| DiffRange::new(&self.git, &start, &latest.head)))
+    }
+
+    /// The code of others that this version had when it was committed.
+    fn recorded_start(&self, version: &Worktree) -> Result<String> {
+        let start = match &version.diff_base {
+            Some(start) if self.has(start)? => start,
+            _ => &version.base,
+        };
+        fork_point(&self.git, start, &version.head)
     }
 
     /// Work that has taken in the merged branch has its own earlier turns in its `start`. They belong in its diff until they are taken.

@@ -157,20 +157,25 @@ impl Repository {
             names.filter_map(|name| Some((&*self.branches.get(name)?.tip, name == merged)));
         let former =
             series.former.iter().filter_map(|offer| Some((&*offer.links.last()?.commit, true)));
+        let is_link =
+            |id: &str| series.offers().flat_map(|it| &it.links).any(|it| *it.commit == *id);
 
         let mut start = fork_point(&self.git, &known.base, heads[0])?;
         for (tip, is_merged) in branches.chain(former) {
-            let shared = self.ask(&[&["merge-base", tip], heads].concat())?;
+            let mut shared = self.ask(&[&["merge-base", tip], heads].concat())?;
             if shared.is_empty() || self.is_ancestor(&shared, &start)? {
                 continue;
             }
-            // Its own commits count until the user has their content.
-            let is_link = series.offers().flat_map(|it| &it.links).any(|it| *it.commit == *shared);
             let own = self.log(&known.head, &[&known.base])?;
-            if !is_link
-                && own.iter().any(|commit| *commit.id == *shared)
-                && (is_merged || self.lacks(tip, &known.base, &shared)?)
-            {
+            let is_own = !is_link(&shared) && own.iter().any(|commit| *commit.id == *shared);
+            if is_own && is_merged {
+                // The branch has the work's own commits by now, so look for an earlier state of it.
+                let list = [&["rev-list", "--topo-order"], heads, &["--not", &start, "--"]];
+                let history = self.ask(&list.concat())?;
+                let Some(link) = history.lines().find(|id| is_link(id)) else { continue };
+                shared = link.into();
+            } else if is_own && self.lacks(tip, &known.base, &shared)? {
+                // Its own commits count until the user has their content.
                 continue;
             }
             // A catch-up or a repair may have dropped the content of a merged branch that is still in its history.

@@ -132,18 +132,27 @@ impl Repository {
             let later = Vec::from_iter(later.iter().filter(matters));
             observe(&mut series, &later, &deltas, self, now)?;
 
+            let mut incomplete = HashSet::new();
             for ((index, _), step) in members.iter().zip(&series.steps) {
                 let (work, sighting) = (works[*index], &mut sightings[*index]);
                 let changes = || later.iter().map(|commit| &commit.delta).chain(&others);
                 sighting.has_lost_start = *work.base != *common && !places.contains_key(&work.base);
                 sighting.may_conflict |= sighting.has_lost_start
                     || deltas[&step.id].paths().any(|path| changes().any(|it| it.touches(path)));
+                // A turn may consist of code that it has taken in from the base, so it counts only with the turns before it.
+                if step.is_taken() && incomplete.contains(index) {
+                    continue;
+                }
+                let is_on_branch = |it: &Work| it.head == step.commit && it.base == work.base;
                 if step.commit == work.head && (step.is_taken() || merged_tip.is_some()) {
                     sighting.uptake.clone_from(&step.uptake);
-                } else if step.is_taken() {
-                    let is_on_branch = |it: &Work| it.head == step.commit && it.base == work.base;
-                    if work.earlier.iter().any(is_on_branch) {
+                } else if work.earlier.iter().any(is_on_branch) {
+                    if step.is_taken() {
                         sighting.taken_turn = Some(step.commit.clone());
+                    } else if matches!(step.uptake, Uptake::Open | Uptake::Part(_))
+                        && !deltas[&step.id].is_empty()
+                    {
+                        incomplete.insert(*index);
                     }
                 }
             }

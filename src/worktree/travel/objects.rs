@@ -150,7 +150,7 @@ impl Objects {
         let git = git
             .variable("GIT_DIR", &git_dir)
             .variable("GIT_COMMON_DIR", &git_dir)
-            .setting(&format!("remote.{REMOTE}.url"), url)
+            .setting(format!("remote.{REMOTE}.url"), url)
             .setting("gc.autoDetach", "false")
             .setting("maintenance.autoDetach", "false")
             .setting("http.lowSpeedLimit", "1")
