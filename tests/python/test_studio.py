@@ -136,6 +136,8 @@ class Bench(StudioBench):
         self.env |= {
             "PATH": f"{self.home}:{os.defpath}",
             "LIONAGI_SCHEDULER_COMMAND_ALLOWLIST": "job,missing",
+            # The stand-in is silent until a test lets it go, and lionagi would start it again after two minutes.
+            "LIONAGI_WORKER_LIVENESS_TIMEOUT": "0",
         }
         self.touch("starts", "ticks")
 
