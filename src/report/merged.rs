@@ -44,7 +44,7 @@ pub struct MergedBranch {
     pub can_be_taken: bool,
     #[serde(skip)]
     pub(crate) hindrance: Option<Hindrance>,
-    /// What it has or lacks besides its results.
+    /// Notes for the user about extra or missing commits on the branch.
     #[serde(skip)]
     remarks: Vec<String>,
     #[serde(skip)]

@@ -89,7 +89,7 @@ impl Series {
         }
     }
 
-    /// Keeps the history that the branch had before this edit, and forgets what has expired.
+    /// Remembers the old history if this edit rewrote the branch, and drops expired entries.
     pub fn succeed(&mut self, old: &Offer, now: f64) {
         if !self.branch.links.starts_with(&old.links) {
             self.former.retain(|offer| !old.links.starts_with(&offer.links));

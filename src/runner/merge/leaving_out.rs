@@ -49,7 +49,8 @@ impl Merge<'_> {
             if is_of_base && own == Some(index) && check.of.has_passed {
                 return Ok(base_fails(candidate, &why));
             }
-            let (line, directory) = (line_of(&check.command), &check.of.place.subdirectory);
+            let line = line_of(&check.command);
+            let directory = &check.of.place.subdirectory;
             if is_of_base
                 && own.is_some_and(|own| own != index)
                 && let Some(result) = stage.results.first()
@@ -135,7 +136,8 @@ impl Merge<'_> {
         if let Some(known) = runs.get(&key) {
             return Ok(known.clone());
         }
-        let (check, commit) = (&self.wanted.checks[index], commit()?);
+        let check = &self.wanted.checks[index];
+        let commit = commit()?;
         let doubts = self.tree.record.warnings.len();
         let mut failure = self.run_silently(check, &commit)?;
         if failure.as_ref().is_some_and(Failure::may_be_flaky) {

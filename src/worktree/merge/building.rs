@@ -142,7 +142,7 @@ impl Repository {
             return Ok(step.commit.clone());
         }
         let mut parents = vec![&**parent];
-        // Its commits would otherwise bring along what they were built on, such as discarded work.
+        // Keep the result's commits only if the branch contains their start. Otherwise they could bring back discarded work.
         if let Some(Version { head, .. }) = step.results.first().filter(|_| step.keeps_commits)
             && self.is_ancestor(&step.from, parent)?
             && !self.is_ancestor(head, parent)?

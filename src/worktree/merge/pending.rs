@@ -109,7 +109,7 @@ impl Repository {
         Ok(pending)
     }
 
-    /// Whether the work goes on from this earlier version. After an amend it does not, unless it is too late to replace that.
+    /// Whether the work builds on this earlier version. An amend replaces that version, unless the user has already taken it.
     fn continues(&self, work: &Work, step: &Step, version: &Version) -> Result<bool> {
         Ok(version.base == work.base
             && self.has(&version.head)?
@@ -129,7 +129,7 @@ impl Repository {
         Ok(merged.is_clean.then(commit).transpose()?.map(CommitId::new))
     }
 
-    /// The code of others that the work has: its base, with what it has taken in since.
+    /// The commit at which the work's own change starts: its base, plus whatever it has merged in since.
     pub(super) fn taken_in(&self, target: &Target, work: &Work) -> Result<CommitId> {
         // Most work is one commit.
         if let [only] = &self.log(&work.head, &[&work.base])?[..]
@@ -141,8 +141,8 @@ impl Repository {
         self.code_of_others(work, &[&work.head], [&target.base_branch; 2]).map(CommitId::new)
     }
 
-    /// The base of work, with what `heads` have taken in from the base branch, a base task or a merged branch. `known` is a
-    /// version of the work, and `bases` are the branch that it is meant for and the one that it has started from.
+    /// The work's base, plus whatever `heads` have merged in from the base branch, a base task or a merged branch. `known` is any
+    /// version of the work. `bases` names its target branch, then the branch it started from.
     pub(super) fn code_of_others(
         &self,
         known: &Work,
@@ -261,7 +261,7 @@ impl Repository {
         Ok(all)
     }
 
-    /// Applies what is pending to `onto`, which has the offered steps of `target`. It first loses the steps that are replaced.
+    /// Removes the replaced steps from `onto`, then applies the pending changes. `onto` must contain the offered steps of `target`.
     pub(super) fn apply_pending(
         &self,
         target: &Target,

@@ -11,9 +11,9 @@ use crate::domain::series::{Series, Step, StepId, Wish};
 use crate::worktree::Result;
 
 impl Repository {
-    /// Adds steps that together change what `whole` does, and replace the `members`. The first gets what belongs to no member, and
-    /// the members that cannot be told apart from it. A member of which `whole` has nothing stays as it is. `text` begins the
-    /// message of the first. Returns the new steps.
+    /// Splits `whole` into new steps that replace `members`, and returns them. The first step gets the changes that belong to no
+    /// member, and any member that cannot be separated from those; its message starts with `text`. A member that contributes
+    /// nothing to `whole` is left unchanged.
     pub(super) fn split(
         &self,
         series: &mut Series,

@@ -49,9 +49,10 @@ pub(crate) fn serve(
             Step::Offer { bases, has_head, .. } => {
                 let made = references(&git, named.base.as_deref(), &bases).and_then(|offer| {
                     let offer = Offer { ignores_case, has_series: true, ..offer };
-                    match has_head {
-                        true => with_checkout(offer, &git, &repository.subdirectory, &named.inputs),
-                        false => Ok(offer),
+                    if has_head {
+                        with_checkout(offer, &git, &repository.subdirectory, &named.inputs)
+                    } else {
+                        Ok(offer)
                     }
                 });
                 channel.answer(&made)?;

@@ -168,7 +168,8 @@ proptest! {
                 2 => _ = world.add(&format!("i{n}"), &format!("i{n}={n} shared=s{n}")),
                 3 => _ = world.add(&format!("i{n}"), &format!("i{n}={n} {name}=")),
                 4 if let Some(step) = step => {
-                    let (before, held) = (world.branch(), world.series.held().count());
+                    let before = world.branch();
+                    let held = world.series.held().count();
                     let saved = world.series.clone();
                     world.discard(name);
                     if world.series.held().count() > held {
