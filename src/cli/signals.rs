@@ -20,6 +20,10 @@ use crate::cli::output::logging;
 /// In a shutdown, a supervised worker gets SIGTERM from the system and again from its supervisor, within this time.
 const DUPLICATE_WINDOW: Duration = Duration::from_secs(2);
 
+/// The signals with which a user or a terminal ends a command.
+pub(crate) const INTERRUPTS: [process::Signal; 3] =
+    [process::Signal::INT, process::Signal::TERM, process::Signal::HUP];
+
 /// Catches a signal from now on.
 #[expect(clippy::disallowed_methods, reason = "this is its replacement")]
 pub(crate) fn listen(number: process::Signal) -> io::Result<Signal> {
@@ -28,9 +32,7 @@ pub(crate) fn listen(number: process::Signal) -> io::Result<Signal> {
 
 /// Waits for a signal that would end this program.
 pub(crate) fn interrupted() -> io::Result<impl Future<Output = ()>> {
-    let heard = [process::Signal::INT, process::Signal::TERM, process::Signal::HUP]
-        .into_iter()
-        .filter(|number| !is_ignored(*number));
+    let heard = INTERRUPTS.into_iter().filter(|number| !is_ignored(*number));
     let mut signals = heard.map(listen).collect::<io::Result<Vec<_>>>()?;
     Ok(poll_fn(move |context| {
         let came = signals.iter_mut().any(|signal| signal.poll_recv(context).is_ready());

@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::fs::{self, File};
+use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Instant;
@@ -17,8 +18,9 @@ use leasehold::internal::process::check_program;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
-use crate::cli::commands::demo::{LOOK_EVERY, PATIENCE, cancel_unfinished, store_in};
+use crate::cli::commands::demo::{LOOK_EVERY, PATIENCE, cancel_unfinished, interrupted, store_in};
 use crate::cli::output::failure::Failure;
+use crate::cli::signals::INTERRUPTS;
 
 const SHOP: &str = include_str!("shop.sh");
 const STAND_IN: &str = include_str!("stand-in.sh");
@@ -237,6 +239,10 @@ async fn run(purpose: &str, command: &mut Command) -> Result<(), Failure> {
     let output = command.stderr(Stdio::piped()).spawn()?.wait_with_output().await?;
     if output.status.success() {
         return Ok(());
+    }
+    // A signal to the whole process group can end the command before the demo hears of it.
+    if INTERRUPTS.iter().any(|signal| output.status.signal() == Some(signal.as_raw())) {
+        return Err(interrupted());
     }
     let messages = String::from_utf8_lossy(&output.stderr);
     Err(Failure::Refused(format!("the demo cannot {purpose}: {}", messages.trim_end())))
