@@ -36,8 +36,8 @@ pub(crate) trait Inquiry {
 
     fn fit(&self, step: &Step, commit: &CommitId) -> Result<Fit, Self::Error>;
 
-    /// Whether a commit gives one of the changed files another name.
-    fn renames(&self, commit: &CommitId, change: &Delta) -> Result<bool, Self::Error>;
+    /// Whether a commit gives one of the changed files another name, or git cannot tell.
+    fn may_rename(&self, commit: &CommitId, change: &Delta) -> Result<bool, Self::Error>;
 }
 
 /// Updates the uptake of each step. `commits` are oldest first.
@@ -284,7 +284,7 @@ impl<I: Inquiry> Observer<'_, I> {
             let sum = self.sum(&ids);
             let may_be_moved = sum.paths().any(|path| rest.deletes(path));
             if sum.is_undone_by(&rest)
-                && !(may_be_moved && self.inquiry.renames(&commit.id, &sum)?)
+                && !(may_be_moved && self.inquiry.may_rename(&commit.id, &sum)?)
             {
                 self.gain.add(&sum);
                 ids.iter().for_each(|id| self.set(*id, Uptake::Reverted(commit.id.clone())));

@@ -176,8 +176,8 @@ impl Inquiry for Repository {
         Ok(self.unless_partial(fit())?.unwrap_or(Fit::OnlyConflicts))
     }
 
-    fn renames(&self, commit: &CommitId, change: &Delta) -> Result<bool> {
+    fn may_rename(&self, commit: &CommitId, change: &Delta) -> Result<bool> {
         let renames = self.renames_between(&format!("{commit}^"), commit, change);
-        Ok(self.unless_partial(renames)?.unwrap_or(false))
+        Ok(self.unless_partial(renames)?.unwrap_or(true))
     }
 }

@@ -261,7 +261,7 @@ impl Inquiry for World {
         })
     }
 
-    fn renames(&self, _: &CommitId, _: &Delta) -> Result<bool, Infallible> {
+    fn may_rename(&self, _: &CommitId, _: &Delta) -> Result<bool, Infallible> {
         Ok(false)
     }
 }
