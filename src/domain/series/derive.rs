@@ -29,7 +29,7 @@ pub(crate) struct History {
     pub is_rewritten: bool,
     /// How many the base has.
     pub in_base: usize,
-    /// How many lack the base's newest commit. The base's own ones count too.
+    /// How many do not descend from the base's newest commit.
     pub behind: usize,
     /// How many a reference of the user has.
     pub published: usize,
@@ -182,7 +182,8 @@ fn hold_signed(series: &mut Series) -> bool {
     !signed.is_empty()
 }
 
-/// If the first `count` links have exactly the first offered steps and their files, how many of those they have.
+/// Counts the offered steps that the first `count` links hold. `None` unless the links match the start of the series, in both
+/// their steps and their files.
 fn steps_in(series: &Series, count: usize) -> Option<usize> {
     let files = &series.branch.links[count - 1].files;
     let taken = HashSet::<StepId>::from_iter(

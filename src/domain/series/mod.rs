@@ -228,6 +228,11 @@ impl Offer {
 }
 
 impl Series {
+    /// The tip of the branch, or the base if there is no branch.
+    pub fn head(&self) -> &CommitId {
+        self.tip.as_ref().unwrap_or(&self.base)
+    }
+
     pub fn step(&self, id: StepId) -> Option<&Step> {
         self.steps.iter().find(|step| step.id == id)
     }

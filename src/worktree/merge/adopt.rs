@@ -93,15 +93,17 @@ impl Repository {
 
         let in_branch = series.branch.steps();
         series.restore(&in_branch);
-        let new = Vec::from_iter(series.steps.iter().filter(|step| step.id >= first_new));
-        let (replaced, removed): (Vec<&Step>, Vec<&Step>) =
-            series.offered().filter(|step| !in_branch.contains(&step.id)).partition(|step| {
-                new.iter().any(|it| {
-                    it.id != step.id && it.shares_work(step) && in_branch.contains(&it.id)
-                })
-            });
-        let [replaced, removed] =
-            [replaced, removed].map(|it| Vec::from_iter(it.iter().map(|it| it.id)));
+        let adopted = series.steps.iter().filter(|it| it.id >= first_new);
+        let adopted = Vec::from_iter(adopted.filter(|it| in_branch.contains(&it.id)));
+        let mut replaced = Vec::new();
+        let mut removed = Vec::new();
+        for step in series.offered().filter(|step| !in_branch.contains(&step.id)) {
+            if adopted.iter().any(|it| it.shares_work(step)) {
+                replaced.push(step.id);
+            } else {
+                removed.push(step.id);
+            }
+        }
         series.set_wish(&replaced, &Wish::Replaced, now);
         series.set_wish(&removed, &Wish::Discarded, now);
         if let Some(tip) = tip.filter(|_| surplus == Surplus::OfUser) {
@@ -121,12 +123,9 @@ impl Repository {
         let mut link =
             Link { commit: commit.id.clone(), files: commit.files.clone(), ..Link::default() };
         let Some(parent) = commit.parents.first() else { return Ok(Surplus::None) };
-        series
-            .branch
-            .links
-            .last()
-            .iter()
-            .for_each(|last| self.note_files(&last.commit, &last.files));
+        if let Some(last) = series.branch.links.last() {
+            self.note_files(&last.commit, &last.files);
+        }
         self.note_files(&commit.id, &commit.files);
 
         let is_reverted = |step: &Step| {
@@ -243,7 +242,7 @@ impl Repository {
         let subject = "Keep the changes that were made on the merged branch\n\n";
         let rest = self.new_step(Vec::new(), &series.base, &files, subject)?;
         let new = self.split(series, Step { is_signed, ..rest }, &old, subject, now)?;
-        // The user has left nothing of these.
+        // The split has replaced every step that still has a line in the user's files.
         let mut removed = old.clone();
         removed.retain(|id| series.step(*id).is_some_and(Step::is_offered));
         series.set_wish(&removed, &Wish::Discarded, now);

@@ -19,7 +19,8 @@ pub const USERS_REFERENCES: [&str; 4] = [
     "--glob=refs/*",
 ];
 
-/// A box has few of the laptop's references. For each merged branch, one below this prefix names the last commit that they have.
+/// A box cannot see what the laptop has pushed. So the laptop sends a reference below this prefix for each merged branch, which
+/// names its last published commit.
 pub const PUBLISHED: &str = "refs/leasehold/published/";
 
 impl From<Merged> for Applied {
@@ -186,8 +187,8 @@ impl Repository {
         Ok(at_most(&self.ask(&["log", "-1", "--format=%s", &step.commit, "--"])?, 62).to_string())
     }
 
-    /// Says why the tip of a series is not its base plus its offered steps, if it is not. Of the steps that were applied to other
-    /// files than their own, it compares the lines of those that `is_new`.
+    /// Verifies that the tip is the base plus the offered steps, and describes the first difference. For the steps that `is_new`
+    /// selects, it also verifies that they change only their own lines.
     pub(super) fn fault_in(
         &self,
         series: &Series,

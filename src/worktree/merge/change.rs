@@ -187,7 +187,8 @@ impl Repository {
             let mut from = self.code_of_others(&work(earlier), &[&earlier.head], bases)?;
             // Once the user has merged the last turn, the base branch no longer tells its commits from those of others.
             if self.is_ancestor(&latest.head, &taken_in)? {
-                (from, taken_in) = (self.recorded_start(earlier)?, self.recorded_start(latest)?);
+                from = self.recorded_start(earlier)?;
+                taken_in = self.recorded_start(latest)?;
             }
             let turns = self.turns_in(&taken_in, &from, &WorkId::new(&latest.tree_id))?;
             start = if turns.iter().any(|(_, version)| *version.head == earlier.head) {

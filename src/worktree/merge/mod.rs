@@ -14,6 +14,7 @@ mod commits;
 mod discard;
 mod hunks;
 mod locating;
+mod message;
 mod observing;
 mod pending;
 mod rebuild;

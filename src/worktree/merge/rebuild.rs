@@ -19,7 +19,7 @@ pub(crate) struct Rebuild {
 #[derive(Debug)]
 pub(crate) struct Stage {
     pub step: StepId,
-    /// Those of that step.
+    /// The results in that step.
     pub results: Vec<Version>,
     /// The id of its tree object.
     pub files: String,
@@ -64,7 +64,7 @@ impl Rebuild {
         }
     }
 
-    /// Replaces the proposal of a candidate by the last stages.
+    /// The candidate, changed to propose the branch without the steps that were left out.
     pub fn into_candidate(self, candidate: &Candidate) -> Result<Candidate> {
         self.repository.propose(candidate.clone(), &self.found, self.series)
     }

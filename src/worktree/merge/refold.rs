@@ -19,8 +19,7 @@ use crate::worktree::tree::Tree;
 const MAX_TRIED: usize = 20;
 
 impl Tree {
-    /// The parents that `files` need, if the history of `head` has commits of the base that the files lack, or lacks the commit that
-    /// they have started from.
+    /// Returns the right parents for `files` if the history of `head` does not match their content, and otherwise `None`.
     pub(in crate::worktree) fn true_parents(
         &self,
         head: &str,
