@@ -173,7 +173,7 @@ impl Queue {
             return Ok(Vec::new());
         }
         let results = self.read(stored_results(None)).await?;
-        Ok(self.inbox(results, self.window_start()).await?.entries)
+        self.entries(results, self.window_start()).await
     }
 
     /// The waiting tasks outside batches, and the waiting items of each batch of work. It also tallies those batches.

@@ -135,7 +135,7 @@ impl Queue {
             }
             let merging_before = queue.merging_branches().await?;
             let results = queue.read(stored_results(Some(tree_ids))).await?;
-            let entries = queue.inbox(results, f64::INFINITY).await?.entries;
+            let entries = queue.entries(results, f64::INFINITY).await?;
             let merging = &merging_before | &queue.merging_branches().await?;
             // A merge that rebuilds the merged branch moves it before it stores what the branch now holds.
             let is_in_flux = |entry: &&Entry| {

@@ -77,7 +77,7 @@ impl Queue {
         if !missing.is_empty() {
             let tree_ids = missing.into_iter().cloned().collect();
             let results = self.read(stored_results(Some(tree_ids))).await?;
-            asked = self.inbox(results, f64::NEG_INFINITY).await?.entries;
+            asked = self.entries(results, f64::NEG_INFINITY).await?;
         }
         let entries = Vec::from_iter(known.into_iter().chain(&asked));
         Box::pin(self.states_among(tasks, &work_ids, &entries)).await
@@ -311,6 +311,9 @@ impl Queue {
             problem: problem.map(|reason| masked(&details.merge_problem(&facts, reason))),
             has_revert: merging.is_some_and(|last| role_in_merge(last) == Role::Revert),
         };
+        if stored.work.branch.is_some() && stored.task.has_ended() {
+            summary.result = Some(Box::new(result.clone()));
+        }
         let piece = Piece { turn: turns.latest, facts, decision, summary };
         Ok(Entry { stored, git, piece, result })
     }

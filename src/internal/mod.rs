@@ -46,6 +46,7 @@ pub use crate::client::environment::SHELL_NAME;
 pub use crate::client::isolated_reply::{isolation_of_reply, set_min_isolation};
 pub use crate::client::logs::last_output;
 pub use crate::client::merge::MergePlan;
+pub use crate::client::merge::inbox::result_of;
 pub use crate::client::pacer::Pacer;
 pub use crate::client::progress::doings;
 pub use crate::client::prune::{count_pruned_rows, forgettable, losing_results};

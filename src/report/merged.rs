@@ -11,6 +11,7 @@ use crate::domain::words::{listed, plural, short_id};
 use crate::domain::work::advice::{Destination, Hindrance, step_for_merged};
 use crate::domain::work::checked::Checked;
 use crate::domain::work::state::WorkState;
+use crate::domain::worktree::DiffStat;
 use crate::store::Run;
 use crate::worktree::BranchSummary;
 
@@ -93,6 +94,7 @@ impl MergedBranch {
         base_branch: &str,
         destination: Destination,
         summary: &BranchSummary,
+        stat: DiffStat,
         unwanted: &[Hindrance],
     ) -> MergedBranch {
         let check = summary.checked.as_ref().unwrap_or(&Checked::Nothing).text();
@@ -116,9 +118,9 @@ impl MergedBranch {
             base_branch: base_branch.into(),
             check: masked(&check),
             warning: warnings.reduce(|a, b| format!("{a}; {b}")),
-            files: summary.stat.files,
-            insertions: summary.stat.insertions,
-            deletions: summary.stat.deletions,
+            files: stat.files,
+            insertions: stat.insertions,
+            deletions: stat.deletions,
             task_ids: Vec::new(),
             earlier_versions: Vec::new(),
             results: Vec::new(),

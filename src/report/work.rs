@@ -11,7 +11,7 @@ use super::reason::{line_of_check, reason_of};
 use crate::domain::describe::quoted;
 use crate::domain::grounds::Unmet;
 use crate::domain::harmless::{cut, uncoloured};
-use crate::domain::merge::{MergeRequest, merged_branch};
+use crate::domain::merge::{MergeRequest, TaskResult, merged_branch};
 use crate::domain::secret::masked;
 use crate::domain::work::advice::Step;
 use crate::domain::work::evidence::TestEvidence;
@@ -61,6 +61,9 @@ pub struct WorkSummary {
     /// Whether its branch has commits that came after its last turn, and are not merged.
     #[serde(skip)]
     pub(crate) has_later_commits: bool,
+    /// The merge status of its branch, once its latest turn with that branch has ended.
+    #[serde(skip)]
+    pub(crate) result: Option<Box<TaskResult>>,
 }
 
 /// The words that must follow a passed check and its evidence, if those are about an earlier commit.

@@ -15,6 +15,7 @@ use leasehold::internal::domain::secret;
 use leasehold::internal::domain::status::Status;
 use leasehold::internal::domain::why::{Finding as Found, SeenWorker};
 use leasehold::internal::domain::worktree::Worktree;
+use leasehold::internal::result_of;
 use leasehold::internal::store::{
     EndedAttempt, Event as StoredEvent, HistoryEntry, Run, Schedule as StoredSchedule,
 };
@@ -264,6 +265,7 @@ pub(crate) struct WholeTask {
 impl WholeTask {
     /// `reason` says why the task is waiting.
     pub(crate) fn of(detail: &TaskDetail, work: WorkSummary, reason: Option<String>) -> WholeTask {
+        let result = result_of(&detail.task, &work).filter(|_| detail.task.has_ended()).cloned();
         let task = Task::of(&detail.task, detail.summary.clone(), work, reason)
             .with_worktree(&detail.task, detail.worktree.as_ref());
         WholeTask {
@@ -271,7 +273,7 @@ impl WholeTask {
             reported: detail.result.clone().into(),
             args: detail.task.action_args.value(),
             definition: detail.into(),
-            result: None,
+            result,
             stuck_behind: None,
         }
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use leasehold::Queue;
-use leasehold::client::{MergeOptions, Selection, StuckTask, TaskResult, WorkState};
+use leasehold::client::{MergeOptions, Selection, StuckTask, WorkState};
 use leasehold::internal::QueueExt;
 use leasehold::internal::domain::secret::masked;
 use leasehold::internal::domain::status::Status;
@@ -69,15 +69,6 @@ impl Web {
         Ok(plan)
     }
 
-    /// The merge status of a task. Nothing if git does not answer in time.
-    pub(super) async fn task_result(&self, task: &Run) -> Answer<Option<TaskResult>> {
-        if !task.has_ended() {
-            return Ok(None);
-        }
-        let result = tokio::time::timeout(git_timeout(), self.queue.task_result(&task.id)).await;
-        Ok(result.unwrap_or(Ok(None))?)
-    }
-
     /// The queue for showing work. If git does not answer in time, its state is unknown.
     pub(super) fn impatient(&self) -> Queue {
         impatient(&self.queue, git_timeout())
@@ -124,7 +115,7 @@ impl Web {
         }
         let stuck = take_stuck(&self.impatient(), &mut vec![last]).await?;
         whole.stuck_behind = stuck.into_iter().next().map(|it| it.behind.id);
-        Ok(WholeTask { result: self.task_result(&detail.task).await?, ..whole })
+        Ok(WholeTask { result: self.described(&detail).await?.result, ..whole })
     }
 
     /// As [`Web::awaited_task`]. The warnings name the first open merges.

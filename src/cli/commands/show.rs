@@ -18,7 +18,7 @@ use leasehold::internal::domain::secret::masked;
 use leasehold::internal::domain::status::Status;
 use leasehold::internal::domain::task::{COMMAND, WORKFLOW};
 use leasehold::internal::store::{EndedAttempt, HistoryEntry, Notification, Run};
-use leasehold::internal::{abridged, advice_for, outdated_check, proves, ran_code};
+use leasehold::internal::{abridged, advice_for, outdated_check, proves, ran_code, result_of};
 use leasehold::types::AgentOutcome;
 use serde::Serialize;
 
@@ -111,8 +111,8 @@ impl Show {
         };
         let detail = whole.detail(&stored.id).await?;
         let (task, reported) = (&detail.task, Reported::from(detail.result.clone()));
-        let merge_status = queue.task_result(&task.id).await?;
         let work = queue.work_state(task).await?;
+        let merge_status = result_of(task, &work).cloned();
         if self.json {
             return out::print(&text::json_object(&Json {
                 stored: &stored,

@@ -28,6 +28,14 @@ pub(super) struct Question {
     pub seat: (String, bool),
 }
 
+/// What a screen shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Shown {
+    Results,
+    /// Also their merged branches. The size of those takes a diff of all results.
+    Branches,
+}
+
 /// What git says about one result.
 #[derive(Debug, Clone, Default)]
 pub(in crate::client) struct Answer {
@@ -70,6 +78,8 @@ impl Answer {
 pub(super) struct BaseAnswer {
     /// Present if its merged branch offers one of the results.
     pub merged: Option<BranchSummary>,
+    /// The size of that branch, for [`Shown::Branches`].
+    pub stat: Option<DiffStat>,
     /// The user's own commits that it has had to leave out, each with the time of that.
     pub left_out: Vec<(f64, CommitId)>,
 }
@@ -82,7 +92,7 @@ pub(super) struct Answers {
 }
 
 /// Answers every question, if only with "unknown". This blocks.
-pub(super) fn ask_git(questions: &[Question]) -> Answers {
+pub(super) fn ask_git(questions: &[Question], shown: Shown) -> Answers {
     let mut by_repository: BTreeMap<&str, BTreeMap<&str, Vec<&Question>>> = BTreeMap::new();
     for question in questions {
         let by_base = by_repository.entry(&question.repository).or_default();
@@ -99,7 +109,7 @@ pub(super) fn ask_git(questions: &[Question]) -> Answers {
             }
         };
         for (base_branch, questions) in by_base {
-            match answer_all(&repository, base_branch, &questions) {
+            match answer_all(&repository, base_branch, &questions, shown) {
                 Ok((results, about_base)) => {
                     answers.results.extend(results);
                     answers.bases.insert((path.into(), base_branch.into()), about_base);
@@ -145,6 +155,7 @@ fn answer_all(
     repository: &Repository,
     base: &str,
     questions: &[&Question],
+    shown: Shown,
 ) -> Result<(Vec<(WorkId, Answer)>, BaseAnswer), WorktreeError> {
     let is_base_gone = repository.is_base_gone(base)?;
     let target = repository.target(base)?;
@@ -184,5 +195,7 @@ fn answer_all(
 
     let is_on_offer = results.iter().any(|(_, answer)| answer.is_on_offer());
     let merged = is_on_offer.then(|| repository.summary(&target)).transpose()?;
-    Ok((results, BaseAnswer { merged, left_out: target.left_out() }))
+    let has_stat = is_on_offer && shown == Shown::Branches;
+    let stat = has_stat.then(|| repository.merged_stat(&target)).transpose()?;
+    Ok((results, BaseAnswer { merged, stat, left_out: target.left_out() }))
 }

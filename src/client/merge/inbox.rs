@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use futures_util::future::{Either, select};
 
-use super::git_facts::{Answer, Answers, Question, ask_git};
+use super::git_facts::{Answer, Answers, Question, Shown, ask_git};
 use crate::client::left_out::LeftOutReason;
 use crate::client::{Queue, sleep};
 use crate::config::host_name;
@@ -17,14 +17,14 @@ use crate::domain::status::Status;
 use crate::domain::work::advice::Hindrance;
 use crate::domain::work::facts::{Facts, Location};
 use crate::domain::work::state::Decision;
-use crate::domain::worktree::{TARGET, Worktree};
+use crate::domain::worktree::{DiffStat, TARGET, Worktree};
 use crate::error::Error;
 use crate::off_thread::off_thread;
 use crate::report::merged::{HeldResult, MergedBranch, SetAsideBranch, hindrance_of};
 use crate::report::work::WorkSummary;
 use crate::store::ops::{
     StoredResult, StoredTurns, last_ended_merge, last_merges, merged_members, merges_among,
-    stored_results, stored_turns, worktrees_of,
+    stored_results, stored_turns, unsettled_merges, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
 use crate::worktree::{BranchSummary, Search, WorktreeError, has_uncommitted};
@@ -79,20 +79,28 @@ impl Entry {
     }
 }
 
+fn has_tree(task: &Run) -> bool {
+    task.execution_target.as_deref() == Some(TARGET) && !task.is_merge()
+}
+
+/// As [`Queue::task_result`], for a caller that has the state of the task's work.
+pub fn result_of<'a>(task: &Run, work: &'a WorkSummary) -> Option<&'a TaskResult> {
+    work.result.as_deref().filter(|_| has_tree(task))
+}
+
 impl Queue {
     /// Reads the merge status of a task's branch from git. Returns `None` if it has no branch, or its session is still working.
     ///
     /// # Errors
     /// [`Error::Store`] when the store cannot be read.
     pub async fn task_result(&self, id: &str) -> Result<Option<TaskResult>, Error> {
-        let queue = self.abridged();
-        let task = queue.tasks_by_id(vec![id.into()]).await?.pop();
-        let has_tree =
-            |task: &Run| task.execution_target.as_deref() == Some(TARGET) && !task.is_merge();
-        let Some(task) = task.filter(has_tree) else { return Ok(None) };
-        let entry = queue.inbox_of(vec![queue.source_of(&task).await?]).await?.pop();
-        let is_result = |it: &Entry| it.stored.work.branch.is_some() && it.stored.task.has_ended();
-        Ok(entry.filter(is_result).map(|entry| entry.result))
+        let Some(task) = self.abridged().tasks_by_id(vec![id.into()]).await?.pop() else {
+            return Ok(None);
+        };
+        if !has_tree(&task) {
+            return Ok(None);
+        }
+        Ok(result_of(&task, &self.work_state(&task).await?).cloned())
     }
 
     /// Returns the last merge, revert or repair that has followed each of these tasks, each once. It is the task itself
@@ -171,7 +179,7 @@ impl Queue {
         &self,
         task_ids: Vec<String>,
     ) -> Result<Vec<Entry>, Error> {
-        Ok(self.inbox(self.results_of(task_ids).await?, f64::NEG_INFINITY).await?.entries)
+        self.entries(self.results_of(task_ids).await?, f64::NEG_INFINITY).await
     }
 
     /// Another host may have a clone at the same path, without the branch.
@@ -189,18 +197,32 @@ impl Queue {
         since: f64,
     ) -> impl Future<Output = Result<Inbox, Error>> {
         // Every caller's future would hold this large one, and a server's threads have small stacks.
-        Box::pin(self.read_inbox(results, since))
+        Box::pin(self.read_inbox(results, since, Shown::Branches))
     }
 
-    async fn read_inbox(&self, results: Vec<StoredResult>, since: f64) -> Result<Inbox, Error> {
+    /// As [`Queue::inbox`], without the merged branches.
+    pub(in crate::client) async fn entries(
+        &self,
+        results: Vec<StoredResult>,
+        since: f64,
+    ) -> Result<Vec<Entry>, Error> {
+        Ok(Box::pin(self.read_inbox(results, since, Shown::Results)).await?.entries)
+    }
+
+    async fn read_inbox(
+        &self,
+        results: Vec<StoredResult>,
+        since: f64,
+        shown: Shown,
+    ) -> Result<Inbox, Error> {
         let work_ids = results.iter().map(|it| it.tree.tree_id.clone()).collect();
         let mut turns = self.read(stored_turns(work_ids)).await?;
-        let Answers { results: mut answers, bases } = self.ask_git(&results, since).await;
+        let Answers { results: mut answers, bases } = self.ask_git(&results, since, shown).await;
 
         let mut unwanted = HashMap::new();
         for (key, base) in &bases {
             if let Some(summary) = &base.merged {
-                unwanted.insert(key.clone(), self.unwanted(summary, &results).await?);
+                unwanted.insert(key.clone(), self.unwanted(summary).await?);
             }
         }
 
@@ -240,10 +262,8 @@ impl Queue {
             let entries = Vec::from_iter(inbox.entries.iter().filter(is_of_base));
             let unwanted =
                 unwanted.remove(&(repository.clone(), base_branch.clone())).unwrap_or_default();
-            let Some(mut branch) = base.merged.and_then(|it| describe(&it, &entries, &unwanted))
-            else {
-                continue;
-            };
+            let Some((summary, stat)) = base.merged.zip(base.stat) else { continue };
+            let Some(mut branch) = describe(&summary, stat, &entries, &unwanted) else { continue };
             if branch.hindrance == Some(Hindrance::CheckDue) {
                 let last =
                     self.read(last_ended_merge(limit_name(&repository, &base_branch))).await?;
@@ -258,21 +278,16 @@ impl Queue {
         Ok(inbox)
     }
 
-    /// The discarded work that a merged branch still offers. The `known` results are not read again.
-    async fn unwanted(
-        &self,
-        summary: &BranchSummary,
-        known: &[StoredResult],
-    ) -> Result<Vec<Hindrance>, Error> {
-        let mut missing: HashSet<&str> = summary.offered.iter().map(|it| &*it.work).collect();
-        let mut offered =
-            Vec::from_iter(known.iter().filter(|it| missing.remove(&*it.tree.tree_id)));
-        let mut others = Vec::new();
-        if !missing.is_empty() {
-            let tree_ids = missing.into_iter().map(Into::into).collect();
-            others = self.read(stored_results(Some(tree_ids))).await?;
+    /// The discarded work that a merged branch still offers.
+    async fn unwanted(&self, summary: &BranchSummary) -> Result<Vec<Hindrance>, Error> {
+        let merges = self.read(unsettled_merges()).await?;
+        let reverts = merges.iter().filter_map(Run::merge_request).filter(|it| it.is_revert);
+        let task_ids = Vec::from_iter(reverts.map(|request| request.task));
+        if task_ids.is_empty() {
+            return Ok(Vec::new());
         }
-        offered.extend(&others);
+        let mut offered = self.results_of(task_ids).await?;
+        offered.retain(|result| summary.offered.iter().any(|it| it.work == result.work.tree_id));
         let hindrance = |result: &StoredResult| {
             let last = result.last_merge.as_ref()?;
             last.merge_request().filter(|request| request.is_revert)?;
@@ -282,10 +297,10 @@ impl Queue {
                 _ => Some(Hindrance::Reverting(result.work.name.clone())),
             }
         };
-        Ok(offered.into_iter().filter_map(hindrance).collect())
+        Ok(offered.iter().filter_map(hindrance).collect())
     }
 
-    async fn ask_git(&self, results: &[StoredResult], since: f64) -> Answers {
+    async fn ask_git(&self, results: &[StoredResult], since: f64, shown: Shown) -> Answers {
         let is_asked = |it: &&StoredResult| it.work.branch.is_some() && !it.tree.awaits_import();
         let asked = Vec::from_iter(results.iter().filter(is_asked));
         if asked.is_empty() {
@@ -318,7 +333,7 @@ impl Queue {
 
         let ask = {
             let questions = Arc::clone(&questions);
-            off_thread(move || ask_git(&questions))
+            off_thread(move || ask_git(&questions, shown))
         };
         let answers = match self.git_timeout {
             None => ask.await.map_err(|error| error.to_string()),
@@ -347,7 +362,7 @@ impl Queue {
             it.last_merge.is_some() || it.work.merged_tip.is_some() || it.task_ids.len() > 1
         });
         let mut held = HashMap::new();
-        for entry in self.inbox(results, f64::INFINITY).await?.entries {
+        for entry in self.entries(results, f64::INFINITY).await? {
             let Entry { stored, result, git, .. } = &entry;
             let is_stuck = result.problem.is_some() && result.merge_task.is_some();
             if result.state == ResultState::Merging || is_stuck || git.error.is_some() {
@@ -386,6 +401,7 @@ fn root_of(directory: &Path, roots: &[String]) -> Option<String> {
 /// Describes a merged branch. `entries` are the results of its base.
 fn describe(
     summary: &BranchSummary,
+    stat: DiffStat,
     entries: &[&Entry],
     unwanted: &[Hindrance],
 ) -> Option<MergedBranch> {
@@ -404,6 +420,7 @@ fn describe(
         &first.stored.base_branch,
         first.git.destination.clone()?,
         summary,
+        stat,
         unwanted,
     );
     branch.task_ids = offered.iter().map(|entry| entry.stored.task.id.clone()).collect();

@@ -157,7 +157,7 @@ impl Queue {
         let (results, here) = (self.read(stored_results(None)).await?, self.checkouts());
         let is_here = |result: &StoredResult| here.has(&Home::Root(result.tree.repository.clone()));
         let has_own = results.iter().any(is_here);
-        for entry in self.inbox(results, f64::INFINITY).await?.entries {
+        for entry in self.entries(results, f64::INFINITY).await? {
             if let Some(error) = &entry.git.error {
                 let label = self.labels(vec![entry.stored.task.id.clone()]).await.pop();
                 let reason = LeftOutReason::GitFailed(error.clone());

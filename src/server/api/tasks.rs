@@ -5,6 +5,7 @@ use std::time::Duration;
 use leasehold::client::{Found, Queued, TaskCursor, TaskDetail, TaskFilter};
 use leasehold::internal::domain::status::Status;
 use leasehold::internal::domain::why::Finding as Checked;
+use leasehold::internal::result_of;
 use leasehold::internal::store::Run;
 use leasehold::types::{HostName, SubmitterFilter};
 use schemars::JsonSchema;
@@ -69,8 +70,8 @@ impl Web {
         if task.has_ended() {
             let work = self.impatient().work_state(task).await?;
             explain_end(&mut found, task, &work, &short_id(&work.task));
+            found.extend(result_of(task, &work).map(merges::finding));
         }
-        found.extend(self.task_result(task).await?.as_ref().map(merges::finding));
         Ok(found)
     }
 }
@@ -189,11 +190,7 @@ impl Web {
 
     /// Describes a task with its arguments, settings and result.
     pub(crate) async fn whole_task(&self, run: &Run) -> Answer<WholeTask> {
-        let detail = self.queue.detail(&run.id).await?;
-        Ok(WholeTask {
-            result: self.task_result(&detail.task).await?,
-            ..self.described(&detail).await?
-        })
+        self.described(&self.queue.detail(&run.id).await?).await
     }
 
     pub(crate) async fn described(&self, detail: &TaskDetail) -> Answer<WholeTask> {

@@ -110,7 +110,7 @@ async fn main(
             }
             @if reader.may_operate() { (actions(task, waits, retry.as_ref())) }
         }
-        (result(web, detail, task, &turns, round, &View::of(request), reader).await?)
+        (result(web, detail, whole, &turns, round, &View::of(request), reader).await?)
         section.card.life data-part="life" tabindex="0" aria-label="Timeline" { (life::line(run, &history, &detail.attempts)) }
         @if (waits || task.interrupted) && !found.is_empty() { (why(&found)) }
         div.two {
@@ -130,23 +130,24 @@ async fn main(
 async fn result(
     web: &Web,
     own: &TaskDetail,
-    task: &Task,
+    own_whole: &WholeTask,
     turns: &[Turn],
     round: &Round,
     view: &View,
     reader: &Reader,
 ) -> Result<Html, Problem> {
+    let task = &own_whole.task;
     let trees =
         web.queue.worktrees(turns.iter().map(|turn| turn.task.id.clone()).collect()).await?;
-    let detail = match turns.iter().map(|turn| &turn.task.id).rfind(|id| trees.contains_key(*id)) {
-        Some(id) if *id != task.id => &web.queue.detail(id).await?,
-        _ => own,
-    };
-    let result = web.task_result(&detail.task).await?;
-    let whole = WholeTask {
-        result,
-        ..WholeTask::of(detail, web.impatient().work_state(&detail.task).await?, None)
-    };
+    let mut latest = None;
+    let last_with_tree = turns.iter().map(|turn| &turn.task.id).rfind(|id| trees.contains_key(*id));
+    if let Some(id) = last_with_tree.filter(|id| **id != task.id) {
+        let detail = web.queue.detail(id).await?;
+        let whole = web.described(&detail).await?;
+        latest = Some((detail, whole));
+    }
+    let (detail, whole) =
+        latest.as_ref().map_or((own, own_whole), |(detail, whole)| (detail, whole));
     let changes = changes::read(web, detail, view, reader).await?;
     let said = note(task).unwrap_or_default();
     let problem = whole.result.as_ref().and_then(|result| result.problem.as_deref());
@@ -160,13 +161,13 @@ async fn result(
             }
             div.outcome { (evidence::card(&whole.task.work, turns, said)) (conversation.render()) }
             @if whole.definition.worktree.is_some() {
-                (changes::branch(detail, &whole, &changes, takeover))
+                (changes::branch(detail, whole, &changes, takeover))
                 (changes::files(detail, &changes, view).await)
                 (sent::of_conversations(web, &[(first_turn, None)], changes.listing.as_ref()).await?)
             } @else {
                 section.folds data-part="takeover" { (takeover) }
             }
-            (review::bar(web, &whole, changes.tree.as_ref(), turns, round, reader).await?)
+            (review::bar(web, whole, changes.tree.as_ref(), turns, round, reader).await?)
         }
     })
 }

@@ -203,7 +203,7 @@ pub(crate) use selection::{outlines, tasks_named, tasks_with};
 pub(crate) use snapshots::{LastUser, SnapshotUse, outer_snapshots, snapshot_use, snapshots_of};
 pub(crate) use stacks::{
     Examine, Release, Watched, last_ended_merge, merges_before, pending_merges, stacked_order,
-    watched_results,
+    unsettled_merges, watched_results,
 };
 pub(crate) use state_tokens::MarkTask;
 pub(crate) use steps::find_failed_step;

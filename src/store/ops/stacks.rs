@@ -7,7 +7,7 @@ use super::batches::{batch_members, batch_names, members_among};
 use super::limits::closed_for_good;
 use super::state_tokens::set_token;
 use super::submits::Submit;
-use super::tasks::{find_task, settings_of};
+use super::tasks::{find_task, settings_of, tasks_with_ids};
 use crate::domain::capability::{BEHIND, is_behind, is_paused, is_stacked_turn};
 use crate::domain::merge::{self, MergeRequest, base_branch, limit_name};
 use crate::domain::status::Status;
@@ -222,6 +222,22 @@ pub(crate) fn last_ended_merge(limit: String) -> impl Query<Output = Option<Run>
             .first(conn)
             .optional()?;
         id.map_or(Ok(None), |id| find_task(id).run(conn))
+    })
+}
+
+/// Reads the merges and reverts that are unfinished or have failed, and that no later one has followed.
+pub(crate) fn unsettled_merges() -> impl Query<Output = Vec<Run>> {
+    query("find the unsettled merges", move |conn| {
+        let settled = [Status::Completed, Status::Cancelled].map(Status::as_str);
+        let ids: Vec<String> = results::table
+            .inner_join(schedule_runs::table.on(schedule_runs::id.eq(results::task_id)))
+            .filter(results::merge_limit.is_not_null())
+            .filter(results::next_id.is_null())
+            .filter(schedule_runs::action_kind.eq(merge::KIND))
+            .filter(schedule_runs::status.ne_all(settled))
+            .select(results::task_id)
+            .load(conn)?;
+        tasks_with_ids(ids).run(conn)
     })
 }
 

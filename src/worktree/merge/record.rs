@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
+use std::sync::{Mutex, PoisonError};
 
 use super::repository::{Repository, SERIES};
 use super::trailers::is_id;
@@ -20,15 +21,19 @@ const FILE: &str = "series.json";
 /// Begins the reflog's message for a tip. The result of its checks follows.
 pub(super) const CHECKED: &str = "leasehold: ";
 
+/// The record that was read last, with the id of its commit. A screen or a merge asks for the same one several times.
+static LAST_READ: Mutex<Option<(String, Series)>> = Mutex::new(None);
+
 /// A base branch and its merged branch, as they are now.
 #[derive(Debug, Clone)]
 pub(crate) struct Target {
     pub base_branch: String,
     pub(super) base: CommitId,
-    /// It knows what the base has taken, and what the user has done on the merged branch. That branch may not follow it yet.
+    /// The stored series, updated with the base's new commits and the user's own. The merged branch may lag behind it.
     pub(super) series: Series,
-    /// The commit with the stored record, and the tip and the history that the merged branch has.
+    /// The commit with the stored record.
     pub(super) record: Option<String>,
+    /// The tip and the history that the merged branch has now.
     pub(super) tip: Option<CommitId>,
     pub(super) offer: Offer,
     /// If the base branch is gone, the same for its last commit.
@@ -130,6 +135,10 @@ impl Repository {
     pub(super) fn stored_series(&self, base_branch: &str) -> Result<Option<Series>> {
         let reference = record_reference(base_branch);
         let Some(record) = self.records.get(&reference) else { return Ok(None) };
+        let last_read = || LAST_READ.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, series)) = last_read().as_ref().filter(|(id, _)| id == record) {
+            return Ok(Some(series.clone()));
+        }
         let text = self.ask(&["cat-file", "blob", &format!("{record}:{FILE}")])?;
         let damaged = |why: &dyn std::fmt::Display| {
             WorktreeError::Failed(format!(
@@ -140,6 +149,7 @@ impl Repository {
         if !ids_in(&series).all(is_id) {
             return Err(damaged(&"an id is not valid"));
         }
+        *last_read() = Some((record.clone(), series.clone()));
         Ok(Some(series))
     }
 
@@ -180,7 +190,7 @@ impl Repository {
         git.feed(&update, &commands).map(drop)
     }
 
-    /// Writes the commit with a series. Its parents and its subdirectories are what nothing else keeps alive.
+    /// Writes the commit with a series. Its parents and subdirectories keep git from pruning the objects of the steps.
     fn record_of(&self, base_branch: &str, series: &Series, now: f64) -> Result<String> {
         let links = || series.offers().flat_map(|offer| &offer.links);
         let steps = || series.steps.iter().filter(|step| !step.is_expired(now));

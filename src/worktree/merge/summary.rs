@@ -21,7 +21,6 @@ use crate::worktree::origin::TIMEOUT;
 pub(crate) struct BranchSummary {
     /// `None` if its tip has not been checked, as after a commit by hand.
     pub checked: Option<Checked>,
-    pub stat: DiffStat,
     pub is_base_gone: bool,
     /// Whether it must be rebuilt and checked before it can be taken.
     pub is_due: bool,
@@ -86,7 +85,6 @@ pub(crate) struct Seat<'a> {
 impl Repository {
     pub(crate) fn summary(&self, target: &Target) -> Result<BranchSummary> {
         let series = &target.series;
-        let tip = target.tip.as_ref().unwrap_or(&target.base);
         let is_in_gone_base = |step: &&Step| {
             let gone = target.gone_base.as_ref().and_then(|gone| gone.series.step(step.id));
             gone.is_some_and(Step::is_taken)
@@ -94,7 +92,6 @@ impl Repository {
         let offered = latest_versions(series.offered().filter(|step| !is_in_gone_base(step)));
         Ok(BranchSummary {
             checked: series.checked.clone(),
-            stat: compare(&self.git, &self.fork_of(target)?, tip, 0)?.decoded().stat,
             is_base_gone: self.is_base_gone(&target.base_branch)?,
             is_due: target.is_due(),
             has_base_moved: series.base != target.base,
@@ -103,6 +100,12 @@ impl Repository {
             own_commits: series.offered().filter(|step| step.results.is_empty()).count(),
             checked_out: self.checked_out(&merged_branch(&target.base_branch)),
         })
+    }
+
+    /// The size of the merged branch's whole diff.
+    pub(crate) fn merged_stat(&self, target: &Target) -> Result<DiffStat> {
+        let tip = target.tip.as_ref().unwrap_or(&target.base);
+        Ok(compare(&self.git, &self.fork_of(target)?, tip, 0)?.decoded().stat)
     }
 
     /// Finds out whether a merged branch needs a rebuild. If no result is left that would need a check, this records what the base

@@ -16,7 +16,7 @@ use crate::worktree::Result;
 /// What the base shows of a piece of work.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Sighting {
-    /// That of its last turn. Work that was never offered is either taken or open.
+    /// The uptake of its last turn. Work that was never offered is either taken or open.
     pub uptake: Uptake,
     /// The end of the last earlier turn on its branch that the base has.
     pub taken_turn: Option<CommitId>,
@@ -68,7 +68,7 @@ impl Repository {
         let mut sightings = vec![Sighting::default(); works.len()];
         let turns = Vec::from_iter(works.iter().map(|work| turns_of(work)));
         let is_at_base = works.iter().all(|work| work.base == target.base);
-        if is_at_base && target.series.offered().next().is_none() {
+        if works.is_empty() || is_at_base && target.series.offered().next().is_none() {
             return Ok(sightings);
         }
         self.learn_files(turns.iter().flatten().flatten().map(|commit| &***commit))?;
@@ -134,7 +134,8 @@ impl Repository {
 
             let mut incomplete = HashSet::new();
             for ((index, _), step) in members.iter().zip(&series.steps) {
-                let (work, sighting) = (works[*index], &mut sightings[*index]);
+                let work = works[*index];
+                let sighting = &mut sightings[*index];
                 let changes = || later.iter().map(|commit| &commit.delta).chain(&others);
                 sighting.has_lost_start = *work.base != *common && !places.contains_key(&work.base);
                 sighting.may_conflict |= sighting.has_lost_start

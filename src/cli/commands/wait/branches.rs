@@ -7,6 +7,7 @@ use leasehold::client::{Import, ResultState};
 use leasehold::internal::domain::describe::quoted;
 use leasehold::internal::domain::words::plural;
 use leasehold::internal::domain::worktree::{TreeState, Worktree};
+use leasehold::internal::result_of;
 use leasehold::internal::store::Run;
 use leasehold::{Error, Queue};
 
@@ -63,9 +64,17 @@ pub(super) async fn say_branches(queue: &Queue, ended: &[Run], chosen: Chosen) -
         let ids: Vec<String> = reported.iter().map(|tree| tree.task_id.clone()).collect();
         names = queue.names(&ids).await.unwrap_or_default();
     }
+    let is_reported = |task: &&Run| reported.iter().any(|tree| tree.task_id == task.id);
+    let tasks = Vec::from_iter(ended.iter().filter(is_reported));
+    let states = queue.work_states(tasks.iter().copied()).await.unwrap_or_default();
+    let state_of = |id: &String| {
+        let task = tasks.iter().find(|task| task.id == *id)?;
+        Some(result_of(task, states.get(id)?)?.state)
+    };
     let mut unimported = None;
     for tree in reported {
-        if is_only_merged(queue, tree).await {
+        let state = state_of(&tree.task_id);
+        if is_only_merged(tree, state) {
             continue;
         }
         let name = names.get(&tree.task_id).unwrap_or(&tree.task_id);
@@ -73,7 +82,7 @@ pub(super) async fn say_branches(queue: &Queue, ended: &[Run], chosen: Chosen) -
         let copy = imports.iter().find(|it| it.is_copy && it.task_id == tree.task_id);
         let words = match copy.and_then(|copy| copy.branch.clone().ok()) {
             Some(branch) => format!("imported {branch} from {}", tree.host),
-            None => match gone(queue, tree).await {
+            None => match gone(tree, state) {
                 Some(words) => words,
                 None => {
                     unimported = unimported.or(Some(tree).filter(|tree| tree.awaits_import()));
@@ -103,18 +112,17 @@ pub(super) async fn say_branches(queue: &Queue, ended: &[Run], chosen: Chosen) -
 }
 
 /// Whether the merged branch has all that a task has left, so that its own branch is of no interest.
-async fn is_only_merged(queue: &Queue, tree: &Worktree) -> bool {
-    if !tree.is_committed || tree.remote.is_some() || tree.state == TreeState::Kept {
-        return false;
-    }
-    let result = queue.task_result(&tree.task_id).await;
-    matches!(result, Ok(Some(result)) if result.state == ResultState::Merged)
+fn is_only_merged(tree: &Worktree, state: Option<ResultState>) -> bool {
+    state == Some(ResultState::Merged)
+        && tree.is_committed
+        && tree.remote.is_none()
+        && tree.state != TreeState::Kept
 }
 
 /// Says how to get back a branch from a clone that the user has discarded or deleted. The import has unpacked its commits.
-async fn gone(queue: &Queue, tree: &Worktree) -> Option<String> {
+fn gone(tree: &Worktree, state: Option<ResultState>) -> Option<String> {
     let branch = tree.branch.as_ref().filter(|_| tree.remote.is_some())?;
-    let how = match queue.task_result(&tree.task_id).await.ok()??.state {
+    let how = match state? {
         ResultState::Discarded => "discarded",
         ResultState::Deleted => "deleted",
         _ => return None,

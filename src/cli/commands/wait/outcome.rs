@@ -52,9 +52,12 @@ pub(super) async fn say_merges(queue: &Queue, last_merges: &[Run]) {
     let done = Vec::from_iter(last_merges.iter().filter(is_done).take(MAX_REPORTED));
     let ids = Vec::from_iter(done.iter().map(|merge| merge.id.clone()));
     let names = queue.names(&ids).await.unwrap_or_default();
+    let states = queue.work_states(done.iter().copied()).await.unwrap_or_default();
     for merge in done {
         // If that is unknown, a line too many does no harm.
-        if matches!(is_routine(queue, merge).await, Ok(true)) {
+        if let Some(work) = states.get(&merge.id)
+            && matches!(is_routine(queue, merge, work).await, Ok(true))
+        {
             continue;
         }
         let name = names.get(&merge.id).unwrap_or(&merge.id);
@@ -62,8 +65,7 @@ pub(super) async fn say_merges(queue: &Queue, last_merges: &[Run]) {
     }
 }
 
-async fn is_routine(queue: &Queue, merge: &Run) -> Result<bool, Error> {
-    let work = queue.work_state(merge).await?;
+async fn is_routine(queue: &Queue, merge: &Run, work: &WorkSummary) -> Result<bool, Error> {
     if work.state != WorkState::Ready || attention_of(merge).is_some() {
         return Ok(false);
     }
