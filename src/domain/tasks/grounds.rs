@@ -188,8 +188,13 @@ impl Grounds {
 
     /// Reads stored evidence. Returns `None` if it has no grounds, or those of a later version.
     pub fn of_evidence(stored: &str) -> Option<Grounds> {
-        let all: Vec<Map> = serde_json::from_str(stored).ok()?;
-        Grounds::among(&all)
+        // Screens call this for each task, so the rest of the evidence is skipped.
+        #[derive(Deserialize)]
+        struct Evidence {
+            leasehold_grounds: Option<Grounds>,
+        }
+        let all: Vec<Evidence> = serde_json::from_str(stored).ok()?;
+        all.into_iter().find_map(|it| it.leasehold_grounds)
     }
 
     /// The rest of stored evidence, if it has grounds. They are internal, so JSON output omits them.
