@@ -246,7 +246,7 @@ impl Queue {
         let is_interrupted = !self.interrupted(unfinished.map(|(task, _)| task)).await?.is_empty();
         let facts = Facts {
             unfinished: unfinished.map(|(task, role)| progress_of(task, role, is_interrupted)),
-            merge: merge_outcome(&stored, &turns.latest),
+            merge: merge_outcome(&stored, &turns.latest, git.branch.location),
             location: git.branch.location,
             has_conflict: git.branch.conflict.is_some(),
             is_empty: stored.tree.is_committed && stored.tree.stat.files == 0,
@@ -291,6 +291,7 @@ impl Queue {
             conflict: git.branch.conflict.as_deref(),
             rest: Some(&git.branch.rest),
             failure: git.branch.failure.as_deref(),
+            has_taken_part: git.branch.has_taken_part,
             host: stored.tree.imported_host().unwrap_or(&stored.tree.host),
             git_error: git.error.as_deref(),
             evidence: evidence.as_ref(),
@@ -376,20 +377,25 @@ fn role_in_merge(step: &Run) -> Role {
     }
 }
 
-fn merge_outcome(stored: &StoredResult, turn: &Run) -> MergeOutcome {
+fn merge_outcome(stored: &StoredResult, turn: &Run, location: Location) -> MergeOutcome {
     let Some(last) = stored.last_merge.as_ref().filter(|last| last.has_ended()) else {
         let is_held_back = stored.is_held_back && stored.last_merge.is_none();
         return if is_held_back { MergeOutcome::HeldBack } else { MergeOutcome::NotRequested };
     };
     // A reply that has ended before it got the worktree is not in the result's chain of merges.
     let is_before_turn = turn.id != stored.task.id && last.created_at < turn.created_at;
+    // A restore leaves a failed turn out, unless the merged branch had it before.
+    let has_left_turn_out =
+        last.merge_request().is_some_and(|it| it.only_restores) && location == Location::OwnBranch;
     match (role_in_merge(last), last.state()) {
         (Role::Repair, _) if last.needs_reply() => MergeOutcome::RepairAsks,
         (Role::Repair, _) => MergeOutcome::Stopped,
         (_, Some(Status::Cancelled)) => MergeOutcome::Cancelled,
         (Role::Revert, Some(Status::Completed)) => MergeOutcome::Reverted,
         (Role::Revert, _) => MergeOutcome::RevertFailed,
-        (_, Some(Status::Completed)) if is_before_turn => MergeOutcome::NotRequested,
+        (_, Some(Status::Completed)) if is_before_turn || has_left_turn_out => {
+            MergeOutcome::NotRequested
+        }
         (_, Some(Status::Completed)) => MergeOutcome::Passed,
         _ => MergeOutcome::Stopped,
     }

@@ -155,6 +155,8 @@ pub(crate) struct Details<'a> {
     pub rest: Option<&'a BTreeSet<String>>,
     /// Why a check has failed with work that was set aside.
     pub failure: Option<&'a str>,
+    /// Whether the base has a part of the work.
+    pub has_taken_part: bool,
     pub host: &'a str,
     pub git_error: Option<&'a str>,
     pub evidence: Option<&'a TestEvidence>,
@@ -172,6 +174,7 @@ impl<'a> Details<'a> {
             conflict: None,
             rest: None,
             failure: None,
+            has_taken_part: false,
             host: "",
             git_error: None,
             evidence: None,
@@ -248,6 +251,9 @@ impl<'a> Details<'a> {
             WorkReason::InBaseBranch => format!("already in {destination}"),
             WorkReason::InGoneBase => format!("it was in {base_branch}, which is gone"),
             WorkReason::Completed => "completed".into(),
+            WorkReason::Discarded if self.has_taken_part => {
+                format!("discarded, but {base_branch} keeps the part that you took")
+            }
             WorkReason::Discarded => "discarded".into(),
             WorkReason::Cancelled => outcome_of(self.turn).unwrap_or_else(|| "cancelled".into()),
             WorkReason::Retried => "retried".into(),

@@ -115,7 +115,11 @@ impl Tree {
             parent.clone_from(&parents[0]);
             merged = parents[1..].join("\n");
         }
-        let is_new = |id: &&str| git.is_ancestor(id, &parent).is_ok_and(|is_merged| !is_merged);
+        // The commit that a repair has merged stays a parent in any case, since it marks where the work's new base came in.
+        let is_new = |id: &&str| {
+            self.record.merging.as_ref().is_some_and(|merging| merging.onto == *id)
+                || git.is_ancestor(id, &parent).is_ok_and(|is_merged| !is_merged)
+        };
         let others: Vec<&str> = merged.lines().filter(is_new).flat_map(|id| ["-p", id]).collect();
         let start =
             self.record.merging.as_ref().map_or(&self.record.head, |merging| &merging.files);

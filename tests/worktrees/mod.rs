@@ -38,6 +38,7 @@ pub(crate) mod support;
 mod takeover;
 mod tampering;
 mod todo;
+mod turns;
 mod views;
 mod week;
 mod why;

@@ -27,7 +27,7 @@ use crate::store::ops::{
     stored_results, stored_turns, unsettled_merges, worktrees_of,
 };
 use crate::store::{Run, StoreUrl};
-use crate::worktree::{BranchSummary, Search, WorktreeError, has_uncommitted};
+use crate::worktree::{BranchFacts, BranchSummary, Search, WorktreeError, has_uncommitted};
 
 /// A piece of work with its state.
 #[derive(Debug, Clone)]
@@ -232,9 +232,9 @@ impl Queue {
             // The series has the last word on a discard, which git's errors do not bring back.
             let mut git = found.unwrap_or_else(|| unasked(&stored));
             if stored.is_discarded && !git.is_taken() && !git.is_on_offer() {
-                let place = git.branch.place;
+                let BranchFacts { place, has_taken_part, .. } = git.branch;
                 git = unasked(&stored);
-                git.branch.place = place;
+                git.branch = BranchFacts { place, has_taken_part, ..git.branch };
             }
             stored.is_discarded &= !git.is_on_offer();
             stored.tree.stat = git.stat.unwrap_or(stored.tree.stat);

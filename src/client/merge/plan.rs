@@ -94,6 +94,7 @@ impl Queue {
                         )
                     }));
                     if let Some(entry) = entry.filter(|_| discards && taken.is_none()) {
+                        plan.report.warnings.extend(taken_part_warning(entry));
                         plan.report.warnings.extend(discard_warning(entry).await);
                     }
                     plan.report
@@ -212,6 +213,8 @@ impl Queue {
             has_new_check: options.check.is_some(),
             is_restored: entry.git.branch.is_out
                 || matches!(result.state, ResultState::Discarded | ResultState::Deleted),
+            only_restores: result.state == ResultState::Discarded
+                && !latest.turn_outcome().is_good(),
             base_branch: base_branch.into(),
             limit: limit_name(&stored.tree.repository, base_branch),
             ..stored.into()
@@ -331,6 +334,11 @@ fn repair_warning(entry @ Entry { stored, git, result, .. }: &Entry) -> Option<S
         let (name, repairs) = (&stored.work.name, plural(result.repairs, "repair"));
         format!("warning: {name} has had {repairs}; if this merge fails too, its agent runs again")
     })
+}
+
+fn taken_part_warning(Entry { stored, git, .. }: &Entry) -> Option<String> {
+    let (name, base) = (&stored.work.name, &stored.base_branch);
+    git.branch.has_taken_part.then(|| format!("{base} has a part of {name}, which stays there"))
 }
 
 /// Names the other branches that keep the work.

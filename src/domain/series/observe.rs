@@ -280,14 +280,19 @@ impl<I: Inquiry> Observer<'_, I> {
         for id in suspects {
             let Some(step) = self.step(id).filter(is_earlier) else { continue };
             let of_work = self.steps.iter().filter(is_earlier).filter(|it| it.shares_work(step));
-            let ids = Vec::from_iter(of_work.map(|step| step.id));
-            let sum = self.sum(&ids);
-            let may_be_moved = sum.paths().any(|path| rest.deletes(path));
-            if sum.is_undone_by(&rest)
-                && !(may_be_moved && self.inquiry.may_rename(&commit.id, &sum)?)
-            {
-                self.gain.add(&sum);
-                ids.iter().for_each(|id| self.set(*id, Uptake::Reverted(commit.id.clone())));
+            let turns = Vec::from_iter(of_work.map(|step| step.id));
+            // The user may revert all turns, the later ones, or only this one.
+            let only = [id];
+            for ids in (0..turns.len()).map(|first| &turns[first..]).chain([&only[..]]) {
+                let sum = self.sum(ids);
+                let may_be_moved = sum.paths().any(|path| rest.deletes(path));
+                if sum.is_undone_by(&rest)
+                    && !(may_be_moved && self.inquiry.may_rename(&commit.id, &sum)?)
+                {
+                    self.gain.add(&sum);
+                    ids.iter().for_each(|id| self.set(*id, Uptake::Reverted(commit.id.clone())));
+                    break;
+                }
             }
         }
         Ok(())

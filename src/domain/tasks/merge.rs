@@ -42,6 +42,9 @@ pub(crate) struct MergeRequest {
     pub is_rebuild: bool,
     /// Whether the result had been discarded.
     pub is_restored: bool,
+    /// Whether its latest turn has gone wrong, so that a restore brings back only the turns that were merged before.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub only_restores: bool,
     /// If a user has asked for the merge, the reasons for attention that the task had then. Older rows have only this form.
     pub accepted: Option<String>,
     /// The same, one by one.

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use super::pending::Change;
 use super::record::Target;
-use super::repository::Repository;
+use super::repository::{Merged, Repository};
 use crate::domain::merge::{Work, base_branch};
-use crate::domain::series::Uptake;
+use crate::domain::series::{Uptake, Version};
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::Worktree;
@@ -121,6 +121,13 @@ impl Repository {
         let whole = self.extended(work)?;
         let head = whole.head.to_string();
         let uptake = self.uptake(target, &whole)?;
+        // The diff of open work is what it would still change.
+        let open_turns = |start: &str| -> Result<Vec<Change>> {
+            let steps = target.series.steps_of(&work.tree_id).into_iter();
+            let taken = steps.filter(|it| it.is_taken() && !matches!(uptake, Uptake::Taken(..)));
+            let taken = Vec::from_iter(taken.filter_map(|it| it.version_of(&work.tree_id)));
+            self.turns_except(start, &work.tree_id, &target.base_branch, &taken)
+        };
         // After a repair of several results, its branch has all of them, and its step only its own part.
         if let Some(step) = target.series.steps_of(&work.tree_id).pop()
             && step.version_of(&work.tree_id).is_some_and(|it| it.head == whole.head)
@@ -128,7 +135,7 @@ impl Repository {
             && step.own.after != self.files_of(&head)?
             && self.has(&step.commit)?
         {
-            let turns = self.earlier_turns(&step.from, &work.tree_id, &target.base_branch)?;
+            let turns = open_turns(&step.from)?;
             let [from, to] = self.with_turns(&turns, step.from.to_string(), &step.commit)?;
             return Ok(Some((compare(&self.git, &from, &to, limit)?, head)));
         }
@@ -148,7 +155,7 @@ impl Repository {
                 start = self.join(&CommitId::new(&start), turn)?.map_or(start, |it| it.to_string());
             }
         }
-        let turns = self.earlier_turns(&start, &work.tree_id, &target.base_branch)?;
+        let turns = open_turns(&start)?;
         let [from, to] = self.with_turns(&turns, start, &head)?;
         Ok(Some((compare(&self.git, &from, &to, limit)?, head)))
     }
@@ -215,9 +222,20 @@ impl Repository {
 
     /// Work that has taken in the merged branch has its own earlier turns in its `start`. They belong in its diff until they are taken.
     fn earlier_turns(&self, start: &str, work: &WorkId, base_branch: &str) -> Result<Vec<Change>> {
+        self.turns_except(start, work, base_branch, &[])
+    }
+
+    fn turns_except(
+        &self,
+        start: &str,
+        work: &WorkId,
+        base_branch: &str,
+        taken: &[&Version],
+    ) -> Result<Vec<Change>> {
         let Some(base) = self.branches.get(base_branch) else { return Ok(Vec::new()) };
         let turns = self.turns_in(start, &base.tip, work)?.into_iter();
         Ok(turns
+            .filter(|(_, version)| taken.iter().all(|it| it.head != version.head))
             .filter_map(|(commit, _)| Some([commit.parents.first()?.clone(), commit.id]))
             .collect())
     }
@@ -245,11 +263,21 @@ impl Repository {
         }
         // `head` lacks the lines that later work has rewritten, so the turns are put together where the first one began.
         let [from, first] = &turns[0];
-        let mut files = first.to_string();
+        let mut whole = Merged::clean(first.to_string());
         let later = turns[1..].iter().map(|[before, after]| [&**before, &**after]);
         for [before, after] in later.chain([[&*start, head]]) {
-            files = self.apply_by_lines(&files, before, after)?.files;
+            if whole.is_clean {
+                whole = self.apply_exactly(&whole.files, before, after)?;
+            }
         }
-        Ok([from.to_string(), files])
+        if whole.is_clean {
+            return Ok([from.to_string(), whole.files]);
+        }
+        // A turn has in turn changed the lines of that later work, which the diff must not hide.
+        let mut without = start;
+        for [before, after] in turns.iter().rev() {
+            without = self.apply_by_lines(&without, after, before)?.files;
+        }
+        Ok([without, head.into()])
     }
 }

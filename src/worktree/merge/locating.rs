@@ -8,7 +8,9 @@ use super::repository::Repository;
 use super::unrecorded::Sighting;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::Work;
-use crate::domain::series::{Hold, Series, Step, Uptake, Version, Wish, latest_versions, place};
+use crate::domain::series::{
+    Delta, Hold, Series, Step, Uptake, Version, Wish, latest_versions, place,
+};
 use crate::domain::work::facts::Location;
 use crate::worktree::{Result, listed};
 
@@ -24,6 +26,8 @@ pub(crate) struct BranchFacts {
     pub is_joined: bool,
     /// Whether the series has it as discarded, as after a restore that has failed.
     pub is_out: bool,
+    /// Whether the base has one of its turns, or a part of one.
+    pub has_taken_part: bool,
     pub has_branch: bool,
     /// The directory in which that branch is checked out.
     pub checkout: Option<String>,
@@ -74,7 +78,8 @@ fn recorded<'a>(series: &'a Series, work: &Work) -> Option<Vec<&'a Step>> {
 fn uptake_of(steps: &[&Step]) -> Uptake {
     let part = steps.iter().find(|step| matches!(step.uptake, Uptake::Part(_)));
     let open = steps.iter().find(|step| step.is_open());
-    part.or(open).or(steps.last()).map_or(Uptake::Open, |step| step.uptake.clone())
+    let reverted = steps.iter().find(|step| matches!(step.uptake, Uptake::Reverted(_)));
+    part.or(open).or(reverted).or(steps.last()).map_or(Uptake::Open, |step| step.uptake.clone())
 }
 
 impl Repository {
@@ -108,6 +113,7 @@ impl Repository {
         };
 
         let merged_files = OnceCell::new();
+        let held_changes = OnceCell::new();
         let in_branch = target.offer.steps();
         let mut found = Vec::new();
         for (index, (sought, work)) in all.iter().zip(&works).enumerate() {
@@ -131,6 +137,9 @@ impl Repository {
                 place: steps.first().and_then(place_of),
                 is_joined: steps.iter().any(|step| step.results.len() > 1 && !step.is_taken()),
                 is_out: steps.iter().any(|step| step.wish == Wish::Discarded && step.is_open()),
+                has_taken_part: steps
+                    .iter()
+                    .any(|it| it.is_taken() || matches!(it.uptake, Uptake::Part(_))),
                 has_branch: branch.is_some(),
                 checkout: branch.and_then(|(_, branch)| branch.checkout.clone()),
                 is_extended: work.head != sought.work.head,
@@ -149,7 +158,7 @@ impl Repository {
             {
                 Some(Hold::Conflict(files)) => {
                     facts.conflict =
-                        Some(format!("conflicts with {}{}", target.base_branch, in_files(files)));
+                        Some(self.hold_in_words(target, work, files, &held_changes)?);
                 }
                 Some(Hold::Check(why)) => facts.failure = Some(why.clone()),
                 _ if facts.location.is_open() && sighting.may_conflict && self.can_merge()? => {
@@ -226,6 +235,37 @@ impl Repository {
             }
         };
         Ok((!merged.is_clean).then(|| merged.conflicts()))
+    }
+
+    /// Describes the conflict of held work. It may only lack the lines of earlier work that is held too. `changes` keeps the
+    /// changes of the held steps.
+    fn hold_in_words(
+        &self,
+        target: &Target,
+        work: &Work,
+        files: &BTreeSet<String>,
+        changes: &OnceCell<Vec<Delta>>,
+    ) -> Result<String> {
+        let conflict = format!("conflicts with {}{}", target.base_branch, in_files(files));
+        let held = Vec::from_iter(target.series.held());
+        let earlier = held.iter().take_while(|it| it.version_of(&work.tree_id).is_none()).count();
+        if earlier == 0 {
+            return Ok(conflict);
+        }
+        let changes = match changes.get() {
+            Some(changes) => changes,
+            None => {
+                let found = self.deltas(&Vec::from_iter(held.iter().map(|step| &step.own)))?;
+                changes.get_or_init(|| found)
+            }
+        };
+        let changers = held[..earlier].iter().zip(changes);
+        let changers = changers.filter(|(_, delta)| files.iter().any(|file| delta.touches(file)));
+        let others = latest_versions(changers.map(|(step, _)| *step));
+        Ok(match listed(others.iter().map(|it| &it.name)) {
+            Some(names) => format!("{conflict}, where {names} had to be left out before it"),
+            None => conflict,
+        })
     }
 
     /// The offered results of other work that change one of these files.

@@ -6,7 +6,7 @@
 use super::record::Target;
 use super::repository::{Merged, Repository};
 use crate::domain::merge::{Work, merged_branch};
-use crate::domain::series::{Delta, Step, StepId, Uptake, Version, Wish};
+use crate::domain::series::{Step, StepId, Uptake, Version, Wish};
 use crate::domain::work::ids::CommitId;
 use crate::worktree::Result;
 use crate::worktree::diff::fork_point;
@@ -51,6 +51,12 @@ impl Repository {
         let versions = Vec::from_iter(versions);
         if versions.last().is_some_and(|(_, last)| last.head == work.head) {
             steps.iter().for_each(|step| pending.build_on(step));
+            let taken = versions.iter().rfind(|(step, it)| step.is_taken() && it.base == work.base);
+            if let Some((_, turn)) = taken
+                && self.has(&turn.head)?
+            {
+                pending.taken_turn = Some(turn.head.clone());
+            }
             return Ok(pending);
         }
 
@@ -178,14 +184,11 @@ impl Repository {
                 // Its own commits count until the user has their content.
                 continue;
             }
-            // A catch-up or a repair may have dropped the content of a merged branch that is still in its history.
-            if is_merged && self.is_ancestor(&shared, heads[0])? {
-                let spans = [self.span(&shared, heads[0])?, self.span(&start, heads[0])?];
-                let sizes = Vec::from_iter(self.deltas(&spans.each_ref())?.iter().map(Delta::size));
-                let is_current = series.branch.links.iter().any(|link| *link.commit == *shared);
-                if sizes[0] > sizes[1] || sizes[0] == sizes[1] && !is_current {
-                    continue;
-                }
+            // The files were made anew when the base moved, so they may lack what the history had before that.
+            if let Some(before) = self.before_base(&known.base, heads[0])?
+                && self.is_ancestor(&shared, &before)?
+            {
+                continue;
             }
             if self.is_ancestor(&start, &shared)? {
                 start = shared.to_string();
@@ -195,6 +198,13 @@ impl Repository {
             }
         }
         Ok(start)
+    }
+
+    /// If a catch-up or a repair has moved the work to `base`, the commit that its branch had until then.
+    fn before_base(&self, base: &CommitId, head: &str) -> Result<Option<CommitId>> {
+        let commits = self.log(head, &[base])?;
+        let merge = commits.iter().rfind(|it| it.parents.iter().skip(1).any(|id| id == base));
+        Ok(merge.map(|merge| merge.parents[0].clone()))
     }
 
     /// Whether reverting a change in `commit` would do nothing.
@@ -282,8 +292,10 @@ impl Repository {
     /// merge base would be too early.
     pub(super) fn merge_with_base(&self, target: &Target, work: &Work) -> Result<Merged> {
         let base = &target.base;
-        let mut from = self.pending(target, work)?.taken_turn;
-        if from.is_none() && !self.is_ancestor(&work.base, base)? {
+        let mut from = None;
+        if let Some(turn) = self.pending(target, work)?.taken_turn {
+            from = self.join(&CommitId::new(fork_point(&self.git, base, &work.head)?), &turn)?;
+        } else if !self.is_ancestor(&work.base, base)? {
             let merged =
                 self.merge_base(base, &work.base)?.map(|_| self.merge(None, [base, &work.base]));
             let files = self.files_of(base)?;

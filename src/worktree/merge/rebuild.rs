@@ -4,7 +4,7 @@ use super::record::Target;
 use super::repository::Repository;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::Candidate;
-use crate::domain::series::{Hold, Series, StepId, Version, derive};
+use crate::domain::series::{Hold, Series, StepId, Version, derive, latest_versions};
 use crate::worktree::Result;
 use crate::worktree::tree::Tree;
 
@@ -19,7 +19,7 @@ pub(crate) struct Rebuild {
 #[derive(Debug)]
 pub(crate) struct Stage {
     pub step: StepId,
-    /// The results in that step.
+    /// The work in that step, in its latest version. Only that has a check.
     pub results: Vec<Version>,
     /// The id of its tree object.
     pub files: String,
@@ -39,10 +39,14 @@ impl Rebuild {
     /// Derives the branch, and returns its stages.
     pub fn stages(&mut self) -> Result<Vec<Stage>> {
         derive(&mut self.series, &self.found.base, &self.repository, SystemClock.now())?;
-        let stages = self.series.offered().map(|step| Stage {
-            step: step.id,
-            results: step.results.clone(),
-            files: step.placed.after.clone(),
+        let latest = latest_versions(self.series.offered());
+        let stages = self.series.offered().map(|step| {
+            let results = latest.iter().copied().filter(|it| step.version_of(&it.work).is_some());
+            Stage {
+                step: step.id,
+                results: results.cloned().collect(),
+                files: step.placed.after.clone(),
+            }
         });
         Ok(stages.collect())
     }

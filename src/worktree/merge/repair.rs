@@ -118,6 +118,7 @@ impl Tree {
         if onto != &self.record.base {
             let git_dir = self.record.git_dir(&self.path);
             fs::write(git_dir.join("MERGE_HEAD"), format!("{onto}\n"))?;
+            fs::write(git_dir.join("MERGE_MODE"), "no-ff")?;
             fs::write(git_dir.join("MERGE_MSG"), format!("{}\n", self.record.subject))?;
         }
         let removal = format!("0 {}\t", "0".repeat(onto.len()));

@@ -66,6 +66,23 @@ fn only_the_users_own_undoing_is_a_revert() {
 }
 
 #[test]
+fn a_revert_of_some_turns_leaves_the_others_taken() {
+    for (revert, standings) in [
+        ("one= two=", "a:reverted a:reverted"),
+        ("two=", "a:taken a:reverted"),
+        ("one=", "a:reverted a:taken"),
+    ] {
+        let mut world = World::new("");
+        for change in ["one=1", "two=2"] {
+            world.add("a", change);
+            world.take(&world.tip(), Some(""));
+        }
+        world.change(revert);
+        assert_eq!(world.standings(), standings);
+    }
+}
+
+#[test]
 fn a_squash_is_judged_by_its_content() {
     for (left_out, standings) in [
         ("", "a:taken b:taken c:taken"),

@@ -55,14 +55,23 @@ impl Edit<'_> {
                 joined.push(Version::from(part));
             }
         }
-        offered.extend(self.offer(work, joined, squashes)?);
+        let own = Vec::from_iter(before.series.steps_of(&work.tree_id).iter().map(|it| it.id));
+        let only_restores = self.request.only_restores
+            && self.request.repairs == 0
+            && work.earlier.iter().any(|turn| is_discarded(&before.series, turn));
+        if only_restores {
+            self.target.series.restore(&own);
+            offered.extend(own);
+        } else {
+            offered.extend(self.offer(work, joined, squashes)?);
+        }
         if self.request.has_new_check {
             let versions = self.target.series.steps.iter_mut().flat_map(|step| &mut step.results);
             versions.filter(|it| it.task == work.task_id).for_each(|it| it.is_unchecked = true);
         }
 
         let mut restored = Vec::new();
-        if is_discarded(&before.series, work) {
+        if only_restores || is_discarded(&before.series, work) {
             for companion in companions.iter().filter(|it| is_discarded(&before.series, it)) {
                 restored.extend(before.series.steps_of(&companion.tree_id).iter().map(|it| it.id));
             }
