@@ -55,7 +55,7 @@ fn a_repair_on_a_branch_that_has_lost_other_work_leaves_that_out() {
         repo.repairs_with("touch fixed");
         repo.interleave(&[]);
         repo.carry_out(&["discard", "x", "y"]);
-        repo.carry_out(&["merge", "x", "--check", "test -e fixed"]);
+        repo.carry_out(&["merge", "x", "--check", "test -e fixed -o ! -e one"]);
         assert_eq!(repo.changes(MERGED), "M a A fixed A one A two");
     });
 }
