@@ -117,11 +117,10 @@ impl Queue {
             return Ok(Err(self.why_no_diff(id).await?));
         };
         let is_committed = worktree.is_committed;
-        // The diff of merged work with replies is put together from its turns.
+        // The stored range knows nothing of what the user has taken since, or of a repair that other work has shared.
         let is_computed = |entry: &&Entry| {
-            let has_turns = (entry.git.is_on_offer() || entry.git.is_taken())
-                && !entry.stored.work.earlier.is_empty();
-            is_committed && (entry.location().is_open() || has_turns)
+            let has_turns = entry.git.is_taken() && !entry.stored.work.earlier.is_empty();
+            is_committed && (entry.location().is_open() || entry.git.is_on_offer() || has_turns)
         };
         if let Some(entry) = latest.as_ref().filter(is_computed)
             && let Some((raw, head)) = open_diff(entry.stored.clone(), limit).await

@@ -116,7 +116,7 @@ impl Trees {
                 Some(continuation) => tree.continue_from(work, continuation)?,
                 None => {
                     let role = if *is_repair { Role::Repair } else { Role::Reply };
-                    catch_up = catch_up.or(tree.restart_if_taken(base_branch, work, role)?);
+                    catch_up = catch_up.max(tree.restart_if_taken(base_branch, work, role)?);
                 }
             }
         }

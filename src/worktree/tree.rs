@@ -188,7 +188,7 @@ pub(super) struct Merging {
     pub commit: Option<String>,
     /// Whether the work keeps its base, as it does after the agent's own merge. Otherwise `onto` becomes that.
     pub keeps_base: bool,
-    /// Whether the merged branch has the work as it is, so that the merge matters only if the agent changes something.
+    /// Whether the work has been merged as it is, so that the merge matters only if the agent changes something.
     pub is_work_merged: bool,
 }
 

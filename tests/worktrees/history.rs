@@ -182,10 +182,10 @@ fn the_rest_of_a_partly_taken_result_is_merged_only_on_request() {
 }
 
 #[test]
-fn a_reply_keeps_what_was_not_taken_but_not_what_was_reverted() {
+fn a_reply_keeps_what_was_not_taken() {
     for (taking, offered) in [
         ("git merge -q --squash $0; git rm -qf rest; git commit -qm own", "A rest M tax"),
-        ("git merge -q $0; git revert --no-edit HEAD", "A tax"),
+        ("git merge -q $0; git revert --no-edit HEAD", "A rest A tax"),
     ] {
         in_repo(|repo| {
             repo.with_identity();
@@ -194,10 +194,7 @@ fn a_reply_keeps_what_was_not_taken_but_not_what_was_reverted() {
             repo.run(&["reply", "x", "echo more >>tax"]);
             repo.work();
             assert_eq!((&*repo.changes(MERGED), repo.agent_runs()), (offered, 2), "{taking}");
-            assert_eq!(
-                repo.sh(&format!("git diff main {MERGED} -- tax | grep '^[-+][a-z]'")),
-                "+more"
-            );
+            assert_eq!(repo.merged_file("tax"), "tax1 tax2 tax3 tax4 tax5 tax6 more");
         });
     }
 }

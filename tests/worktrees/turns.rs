@@ -10,6 +10,10 @@ impl Repo<'_> {
         self.work();
     }
 
+    fn files_in_diff(&self, task: &str) -> String {
+        self.run(&["diff", task, "--name-only"]).replace('\n', " ")
+    }
+
     /// Merges a turn of `x` that adds `one`, then `y`, and then a turn of `x` that adds `two`.
     fn interleave(&self, options: &[&str]) {
         self.stacked("x", options, "seq 9 >one; echo x >>a");
@@ -30,7 +34,7 @@ fn a_resolution_keeps_every_turn() {
             repo.work();
             repo.carry_out(resolution);
             assert_eq!(repo.changes(MERGED), "M a A one A two A y");
-            assert_eq!(repo.run(&["diff", "x", "--name-only"]), "a\none\ntwo");
+            assert_eq!(repo.files_in_diff("x"), "a one two");
             assert_eq!(repo.agent_runs(), 4);
         });
     }
@@ -92,11 +96,11 @@ fn a_turn_that_was_squashed_leaves_the_diff_and_outlasts_a_discard() {
                 "git merge -q --squash origin/night; touch user; git add .; git commit -qm night",
             );
             repo.work();
-            assert_eq!(repo.run(&["diff", "x", "--name-only"]), "debug");
+            assert_eq!(repo.files_in_diff("x"), "debug");
 
             repo.carry_out(&["reply", "x", "--update-base", "test ! -e debug && cp user seen"]);
             assert_eq!(repo.changes(MERGED), "D debug A seen");
-            assert_eq!(repo.run(&["diff", "x", "--name-only"]), "debug\nseen");
+            assert_eq!(repo.files_in_diff("x"), "debug seen");
 
             assert_has(repo.says(0, &["discard", "x"]), "main has a part of x, which stays there");
             repo.work();
@@ -113,5 +117,104 @@ fn work_that_only_lacks_an_earlier_result_names_that() {
         repo.commit("echo user >>a");
         repo.work();
         assert_has(repo.problem("y"), "in new, where x had to be left out before it");
+    });
+}
+
+#[test]
+fn a_reply_keeps_every_turn_after_a_restore_or_a_reset() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.interleave(&[]);
+        repo.sh(&format!("git update-ref refs/remotes/origin/night {MERGED}"));
+        repo.carry_out(&["discard", "x"]);
+        repo.carry_out(&["merge", "x"]);
+        repo.carry_out(&["reply", "x", "touch three"]);
+        assert_eq!(repo.changes(MERGED), "M a A one A three A two A y");
+
+        repo.sh(&format!("git merge -q --squash {MERGED}; git commit -qm night"));
+        repo.carry_out(&["reply", "x", "touch four"]);
+        repo.sh("git reset -q --hard HEAD^");
+        repo.carry_out(&["reply", "x", "touch five"]);
+        assert_eq!(repo.changes(MERGED), "M a A five A four A one A three A two A y");
+        assert_eq!(repo.files_in_diff("x"), "a five four one three two");
+    });
+}
+
+#[test]
+fn a_resolution_brings_back_no_line_of_other_work() {
+    for requests in [&[&["discard", "x"][..], &["merge", "y"]][..], &[&["reply", "y", KEEP_BOTH]]] {
+        in_repo(|repo| {
+            repo.repairs_with(KEEP_BOTH);
+            for name in ["x", "y"] {
+                repo.stacked(name, &[], &format!("echo {name} >>a"));
+                repo.work();
+            }
+            repo.commit("echo user >>a");
+            repo.work();
+            requests.iter().for_each(|words| repo.carry_out(words));
+            assert_eq!(repo.merged_file("a"), "a y user");
+        });
+    }
+}
+
+#[test]
+fn a_diff_follows_the_steps_of_its_work() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.repairs_with(KEEP_BOTH);
+        for (name, first) in [("x", 10), ("y", 20)] {
+            repo.stacked(name, &[], &format!("echo {name} >>a; seq {first} {} >{name}", first + 9));
+            repo.work();
+        }
+        repo.commit("echo user >>a");
+        repo.work();
+        repo.carry_out(&["merge", "x"]);
+        repo.carry_out(&["reply", "x", "seq 30 39 >later"]);
+        assert_eq!(repo.files_in_diff("x"), "a later x");
+
+        repo.sh(&format!("git cherry-pick {MERGED}"));
+        assert_eq!(repo.files_in_diff("x"), "a x");
+    });
+}
+
+#[test]
+fn reverted_work_returns_whole_and_for_free() {
+    for request in [&["merge", "x"][..], &["reply", "x", "--update-base", "touch more"]] {
+        in_repo(|repo| {
+            repo.with_identity();
+            repo.carry_out(&["agent", "claude", "--merge", "-n", "x", "seq 9 >one"]);
+            repo.sh(&format!("git update-ref refs/remotes/origin/night {MERGED}"));
+            repo.carry_out(&["reply", "x", "sed -i s/9/nine/ one"]);
+            repo.sh("git merge -q --squash origin/night; git commit -qm night; git revert HEAD --no-edit");
+            repo.commit("touch user");
+            repo.carry_out(&["reply", "x", "echo why"]);
+            assert_eq!(repo.show("x")["work"]["reason"], "reverted");
+            assert_eq!(repo.changes(MERGED), "");
+            repo.carry_out(request);
+            assert_eq!(repo.merged_file("one"), "1 2 3 4 5 6 7 8 nine");
+            assert_eq!(repo.agent_runs(), 3 + usize::from(request[0] == "reply"));
+        });
+    }
+}
+
+#[test]
+fn held_work_keeps_no_later_conflict_from_its_repair() {
+    in_repo(|repo| {
+        repo.repairs_with(KEEP_BOTH);
+        let append = |name: &str| {
+            repo.carry_out(&[
+                "agent",
+                "claude",
+                "--merge",
+                "-n",
+                name,
+                &format!("echo {name} >>a"),
+            ]);
+        };
+        append("held");
+        repo.commit("echo user >>a");
+        append("x");
+        append("y");
+        assert_eq!(repo.merged_file("a"), "a user y x");
     });
 }

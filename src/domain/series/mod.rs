@@ -178,6 +178,11 @@ impl Step {
         self.wish == Wish::Offered && self.is_open()
     }
 
+    /// Whether it is offered or held.
+    pub fn is_wanted(&self) -> bool {
+        self.is_offered() || self.hold().is_some()
+    }
+
     pub fn is_open(&self) -> bool {
         self.uptake == Uptake::Open
     }

@@ -263,7 +263,7 @@ impl<I: Inquiry> Observer<'_, I> {
     }
 
     fn is_wanted(&self, id: StepId) -> bool {
-        self.step(id).is_some_and(|step| step.is_offered() || step.hold().is_some())
+        self.step(id).is_some_and(Step::is_wanted)
     }
 
     fn is_in_place(&self, id: StepId, commit: &BaseCommit) -> Result<bool, I::Error> {
@@ -281,6 +281,9 @@ impl<I: Inquiry> Observer<'_, I> {
             let Some(step) = self.step(id).filter(is_earlier) else { continue };
             let of_work = self.steps.iter().filter(is_earlier).filter(|it| it.shares_work(step));
             let turns = Vec::from_iter(of_work.map(|step| step.id));
+            // Half of a piece of work is never offered, so its other turns wait for the user too.
+            let others = self.steps.iter().filter(|it| it.is_wanted() && it.shares_work(step));
+            let waiting = Vec::from_iter(others.map(|step| step.id));
             // The user may revert all turns, the later ones, or only this one.
             let only = [id];
             for ids in (0..turns.len()).map(|first| &turns[first..]).chain([&only[..]]) {
@@ -290,7 +293,9 @@ impl<I: Inquiry> Observer<'_, I> {
                     && !(may_be_moved && self.inquiry.may_rename(&commit.id, &sum)?)
                 {
                     self.gain.add(&sum);
-                    ids.iter().for_each(|id| self.set(*id, Uptake::Reverted(commit.id.clone())));
+                    for id in ids.iter().chain(&waiting) {
+                        self.set(*id, Uptake::Reverted(commit.id.clone()));
+                    }
                     break;
                 }
             }
@@ -311,8 +316,7 @@ impl<I: Inquiry> Observer<'_, I> {
                 self.set(part.id, Uptake::Taken(tip.clone(), Proof::NothingLeft));
                 continue;
             }
-            for step in self.steps.iter_mut().filter(|it| it.is_offered() && it.shares_work(&part))
-            {
+            for step in self.steps.iter_mut().filter(|it| it.is_wanted() && it.shares_work(&part)) {
                 step.uptake.clone_from(&part.uptake);
             }
         }

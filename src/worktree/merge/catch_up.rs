@@ -21,13 +21,13 @@ use crate::domain::worktree::News;
 use crate::worktree::Result;
 use crate::worktree::tree::{Merging, Tree};
 
-/// The code that a turn takes in.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// The code that a turn takes in. A later variant includes the earlier one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CatchUp {
-    /// The tip of the base branch, with its merged branch.
-    Stack,
     /// Only the tip of the base branch.
     Base,
+    /// The tip of the base branch, with its merged branch.
+    Stack,
 }
 
 /// That code, as it is now.
@@ -108,7 +108,7 @@ impl Tree {
         let merged = match kind {
             CatchUp::Stack => {
                 let pending = repository.pending(&target, &work)?;
-                is_work_merged = pending.changes.is_empty();
+                is_work_merged = pending.own.is_none() && pending.restored.is_empty();
                 repository.apply_pending(&target, &onto, &pending)?
             }
             CatchUp::Base => {

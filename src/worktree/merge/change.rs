@@ -2,11 +2,12 @@
 
 use std::path::Path;
 
-use super::pending::Change;
+use super::pending::{Change, Pending};
 use super::record::Target;
 use super::repository::{Merged, Repository};
+use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::{Work, base_branch};
-use crate::domain::series::{Uptake, Version};
+use crate::domain::series::Uptake;
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::Worktree;
@@ -121,43 +122,70 @@ impl Repository {
         let whole = self.extended(work)?;
         let head = whole.head.to_string();
         let uptake = self.uptake(target, &whole)?;
-        // The diff of open work is what it would still change.
-        let open_turns = |start: &str| -> Result<Vec<Change>> {
-            let steps = target.series.steps_of(&work.tree_id).into_iter();
-            let taken = steps.filter(|it| it.is_taken() && !matches!(uptake, Uptake::Taken(..)));
-            let taken = Vec::from_iter(taken.filter_map(|it| it.version_of(&work.tree_id)));
-            self.turns_except(start, &work.tree_id, &target.base_branch, &taken)
+        let ends = match uptake {
+            Uptake::Taken(..) => self.ends_of_joined_work(target, &whole)?,
+            _ => Some(self.ends_of_open_work(target, work, &whole, &uptake, base_name)?),
         };
-        // After a repair of several results, its branch has all of them, and its step only its own part.
-        if let Some(step) = target.series.steps_of(&work.tree_id).pop()
-            && step.version_of(&work.tree_id).is_some_and(|it| it.head == whole.head)
-            && !matches!(uptake, Uptake::Part(_))
-            && step.own.after != self.files_of(&head)?
-            && self.has(&step.commit)?
+        let Some([from, to]) = ends else { return Ok(None) };
+        Ok(Some((compare(&self.git, &from, &to, limit)?, head)))
+    }
+
+    /// After a repair of several results, the branch of one has all of them, and its step only its own part.
+    fn ends_of_joined_work(&self, target: &Target, work: &Work) -> Result<Option<[String; 2]>> {
+        let Some(step) = target.series.steps_of(&work.tree_id).pop() else { return Ok(None) };
+        if step.version_of(&work.tree_id).is_none_or(|it| it.head != work.head)
+            || step.own.after == self.files_of(&work.head)?
+            || !self.has(&step.commit)?
         {
-            let turns = open_turns(&step.from)?;
-            let [from, to] = self.with_turns(&turns, step.from.to_string(), &step.commit)?;
-            return Ok(Some((compare(&self.git, &from, &to, limit)?, head)));
-        }
-        if matches!(uptake, Uptake::Taken(..)) {
             return Ok(None);
         }
-        let mut start = self.code_of_others(work, &[&head], [&target.base_branch, base_name])?;
-        if self.can_merge()? {
-            let pending = self.pending(target, &whole)?;
-            if matches!(uptake, Uptake::Part(_)) {
-                let rest = self.apply_all(&target.base, &pending.changes)?;
-                if rest.is_clean {
-                    return Ok(Some((compare(&self.git, &target.base, &rest.files, limit)?, head)));
-                }
-            }
-            if let Some(turn) = &pending.taken_turn {
-                start = self.join(&CommitId::new(&start), turn)?.map_or(start, |it| it.to_string());
+        let turns = self.earlier_turns(&step.from, &work.tree_id, &target.base_branch)?;
+        self.with_turns(&turns, step.from.to_string(), &step.commit).map(Some)
+    }
+
+    /// The ends of a diff with what the work would still change in the base. `known` is the work without the user's later commits.
+    fn ends_of_open_work(
+        &self,
+        target: &Target,
+        known: &Work,
+        work: &Work,
+        uptake: &Uptake,
+        base_name: &str,
+    ) -> Result<[String; 2]> {
+        let steps = target.series.steps_of(&work.tree_id);
+        let mut pending = Pending::default();
+        if !steps.is_empty() || self.can_merge()? {
+            pending = self.pending(target, work)?;
+        }
+        if matches!(uptake, Uptake::Part(_)) {
+            let rest = self.apply_all(&target.base, &pending.changes)?;
+            if rest.is_clean {
+                return Ok([target.base.to_string(), rest.files]);
             }
         }
-        let turns = open_turns(&start)?;
-        let [from, to] = self.with_turns(&turns, start, &head)?;
-        Ok(Some((compare(&self.git, &from, &to, limit)?, head)))
+
+        // These are the steps that the work has or would get, so its diff agrees with the merged branch.
+        let open = steps.iter().filter(|it| it.is_open() && !pending.replaced.contains(&it.id));
+        let mut changes = pending.again;
+        changes.extend(open.map(|step| [step.from.clone(), step.commit.clone()]));
+        changes.extend(pending.own);
+        let now = SystemClock.now();
+        if !steps.is_empty()
+            && steps.iter().all(|step| step.is_taken() || !step.is_expired(now))
+            && let Some([start, end]) = changes.pop()
+        {
+            let is_head = self.files_of(&end)? == self.files_of(&work.head)?;
+            let end = if is_head { &work.head } else { &end };
+            return self.with_turns(&changes, start.to_string(), end);
+        }
+
+        let bases = [&target.base_branch, base_name];
+        let mut start = self.code_of_others(known, &[&work.head], bases)?;
+        if let Some(turn) = &pending.taken_turn {
+            start = self.join(&CommitId::new(&start), turn)?.map_or(start, |it| it.to_string());
+        }
+        let turns = self.earlier_turns(&start, &work.tree_id, &target.base_branch)?;
+        self.with_turns(&turns, start, &work.head)
     }
 
     /// The changes between two versions of the same work. `whole` is the diff of the `latest`. Returns `None` if they are that
@@ -222,20 +250,9 @@ impl Repository {
 
     /// Work that has taken in the merged branch has its own earlier turns in its `start`. They belong in its diff until they are taken.
     fn earlier_turns(&self, start: &str, work: &WorkId, base_branch: &str) -> Result<Vec<Change>> {
-        self.turns_except(start, work, base_branch, &[])
-    }
-
-    fn turns_except(
-        &self,
-        start: &str,
-        work: &WorkId,
-        base_branch: &str,
-        taken: &[&Version],
-    ) -> Result<Vec<Change>> {
         let Some(base) = self.branches.get(base_branch) else { return Ok(Vec::new()) };
         let turns = self.turns_in(start, &base.tip, work)?.into_iter();
         Ok(turns
-            .filter(|(_, version)| taken.iter().all(|it| it.head != version.head))
             .filter_map(|(commit, _)| Some([commit.parents.first()?.clone(), commit.id]))
             .collect())
     }

@@ -3,10 +3,13 @@
 //! A step holds only the work's own change. That starts after the code of others that the work has taken in, and after those of its
 //! earlier turns that have steps already.
 
+use std::collections::BTreeSet;
+
 use super::record::Target;
 use super::repository::{Merged, Repository};
+use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::{Work, merged_branch};
-use crate::domain::series::{Step, StepId, Uptake, Version, Wish};
+use crate::domain::series::{Fit, Inquiry, Step, StepId, Uptake, Version, Wish};
 use crate::domain::work::ids::CommitId;
 use crate::worktree::Result;
 use crate::worktree::diff::fork_point;
@@ -81,17 +84,29 @@ impl Repository {
             last_turn.clone_from(&pending.taken_turn);
         }
 
+        let is_in_start =
+            |version: &Version| in_start.iter().any(|(_, it)| it.head == version.head);
+        // The turns of a piece of work leave the branch and return together. So if the start has one of them, or one was merged
+        // from this same base, the start has all earlier ones.
+        let known = versions.iter().rposition(|(_, it)| is_in_start(it) || it.base == work.base);
         let mut continued = Vec::new();
-        for (step, version) in versions {
-            let is_before_start = match step.uptake.commit() {
+        for (index, (step, version)) in versions.into_iter().enumerate() {
+            let is_settled_in_start = match step.uptake.commit() {
                 Some(commit) => self.is_ancestor_if_present(commit, &start)?,
                 None => false,
             };
-            if is_before_start {
-                pending.replace(step);
-            } else if in_start.iter().any(|(_, turn)| turn.head == version.head) {
+            let is_listed = is_in_start(version) && !is_settled_in_start;
+            if version.base != work.base {
+                // A step that is replaced by mistake is lost, so any sign that the start has it counts.
+                let stays = is_listed
+                    || step.is_taken()
+                    || step.is_offered()
+                    || Some(index) < known && !is_settled_in_start
+                    || self.has(&step.commit)? && self.fit(step, &start)? == Fit::Nothing;
+                if stays { pending.build_on(step) } else { pending.replace(step) }
+            } else if is_listed {
                 pending.build_on(step);
-            } else if self.continues(work, step, version)? {
+            } else if !is_settled_in_start && self.continues(work, step, version)? {
                 continued.push(step);
                 last_turn = Some(version.head.clone());
                 if step.is_taken() {
@@ -117,8 +132,7 @@ impl Repository {
 
     /// Whether the work builds on this earlier version. An amend replaces that version, unless the user has already taken it.
     fn continues(&self, work: &Work, step: &Step, version: &Version) -> Result<bool> {
-        Ok(version.base == work.base
-            && self.has(&version.head)?
+        Ok(self.has(&version.head)?
             && (step.is_taken() || self.is_ancestor(&version.head, &work.head)?))
     }
 
@@ -285,7 +299,49 @@ impl Repository {
                 files = without.files;
             }
         }
-        self.apply_all(&files, &pending.changes)
+        let merged = self.apply_all(&files, &pending.changes)?;
+        if merged.is_clean {
+            return Ok(merged);
+        }
+        let changes = self.without_absent_work(target, &pending.changes, &merged.conflicts())?;
+        self.apply_all(&files, &changes)
+    }
+
+    /// Takes the lines of discarded and held work out of both ends of each change. A conflict in one of `files` would otherwise show
+    /// them as part of the change, and its resolution would bring them back.
+    fn without_absent_work(
+        &self,
+        target: &Target,
+        changes: &[Change],
+        files: &BTreeSet<String>,
+    ) -> Result<Vec<Change>> {
+        let now = SystemClock.now();
+        let is_absent = |step: &&Step| {
+            !step.is_offered()
+                && !step.is_taken()
+                && !step.is_expired(now)
+                && step.wish != Wish::Replaced
+                && changes.iter().all(|[_, to]| *to != step.commit)
+        };
+        let absent = Vec::from_iter(target.series.steps.iter().filter(is_absent));
+        let deltas = self.deltas(&Vec::from_iter(absent.iter().map(|step| &step.own)))?;
+        let mut changes = changes.to_vec();
+        for (step, delta) in absent.into_iter().zip(deltas).rev() {
+            if !files.iter().any(|file| delta.touches(file)) {
+                continue;
+            }
+            for [from, to] in &mut changes {
+                let before = self.apply_exactly(from, &step.commit, &step.from)?;
+                let after = self.apply_exactly(to, &step.commit, &step.from)?;
+                // Otherwise the change has not started from those lines, or has edited them.
+                if before.is_clean && after.is_clean && before.files != self.files_of(from)? {
+                    *from =
+                        CommitId::new(self.commit(&before.files, &[from], "Base of a change")?);
+                    *to = CommitId::new(self.commit(&after.files, &[from], "A change")?);
+                }
+            }
+        }
+        Ok(changes)
     }
 
     /// Merges the base into the work. A squash has the content of earlier turns or of a base task without their commits, so git's own

@@ -11,16 +11,6 @@ use crate::worktree::Result;
 use crate::worktree::branch::marker;
 use crate::worktree::tree::Tree;
 
-/// Whether the next turn starts at the tip of the base branch, instead of continuing the work's branch.
-fn starts_fresh(uptake: &Uptake, role: Role) -> bool {
-    match uptake {
-        Uptake::Taken(..) => true,
-        // The user has asked to merge this work, so its repair must keep all of it.
-        Uptake::Reverted(_) => role != Role::Repair,
-        Uptake::Part(_) | Uptake::Open => false,
-    }
-}
-
 impl Repository {
     /// What the user has done with the work, and the tip of the base branch.
     fn uptake_before_turn(
@@ -44,7 +34,7 @@ impl Repository {
     ) -> Result<Option<Continuation>> {
         let work = self.extended(imported)?;
         let (base, head) = match self.uptake_before_turn(base_branch, &work)? {
-            Some((uptake, tip)) if starts_fresh(&uptake, Role::Reply) => (tip.clone(), tip),
+            Some((Uptake::Taken(..), tip)) => (tip.clone(), tip),
             _ if work.head == imported.head => return Ok(None),
             _ => (work.base, work.head),
         };
@@ -58,7 +48,7 @@ impl Repository {
 
 impl Tree {
     /// Moves the tree of a reply or a repair to the tip of the base branch, if that has the session's earlier work. If it has only a
-    /// part, the turn keeps the rest, and must take in the base; this is returned then.
+    /// part or has reverted it, a reply keeps the rest, and must take in the code that this returns.
     pub(in crate::worktree) fn restart_if_taken(
         &mut self,
         base_branch: &str,
@@ -73,7 +63,9 @@ impl Tree {
         let work = repository.extended(earlier)?;
         match repository.uptake_before_turn(base_branch, &work)? {
             Some((Uptake::Part(_), _)) if role == Role::Reply => Ok(Some(CatchUp::Base)),
-            Some((uptake, base)) if starts_fresh(&uptake, role) => {
+            // A merge of the base could repeat the revert in the work.
+            Some((Uptake::Reverted(_), _)) if role == Role::Reply => Ok(Some(CatchUp::Stack)),
+            Some((Uptake::Taken(..), base)) => {
                 self.record.base_name = base_branch.into();
                 self.move_to(&repository, &work, base.to_string(), base.to_string()).map(|()| None)
             }

@@ -83,6 +83,17 @@ fn a_revert_of_some_turns_leaves_the_others_taken() {
 }
 
 #[test]
+fn a_revert_of_an_earlier_turn_takes_the_later_ones_off_the_branch() {
+    let mut world = World::new("");
+    world.add("a", "one=1");
+    let request = world.tip();
+    world.add("a", "two=2");
+    world.take(&request, Some(""));
+    world.change("one=");
+    assert_eq!((&*world.standings(), &*world.branch()), ("a:reverted a:reverted", ""));
+}
+
+#[test]
 fn a_squash_is_judged_by_its_content() {
     for (left_out, standings) in [
         ("", "a:taken b:taken c:taken"),

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Edit;
 use crate::domain::merge::{Verdict, Work};
-use crate::domain::series::{Hold, Series, Step, StepId, Uptake, Version, Wish};
+use crate::domain::series::{Fit, Hold, Inquiry, Series, Step, StepId, Uptake, Version, Wish};
 use crate::domain::words::short_id;
 use crate::domain::work::ids::WorkId;
 use crate::worktree::diff::fork_point;
@@ -34,8 +34,17 @@ impl Edit<'_> {
             let why = format!("the repository no longer has its commit {:.10}", work.head);
             return Ok(Some(Verdict::Refused(why)));
         }
-        if matches!(repository.uptake(&self.target, work)?, Uptake::Taken(..)) {
-            return Ok(Some(Verdict::Done(format!("already in {}", self.target.base_branch))));
+        let base = &self.target.base_branch;
+        let is_automatic = self.request.accepted.is_none() && self.request.repairs == 0;
+        match repository.uptake(&self.target, work)? {
+            Uptake::Taken(..) => return Ok(Some(Verdict::Done(format!("already in {base}")))),
+            // A reply has changed nothing, as after a mere question.
+            Uptake::Reverted(_) if is_automatic => {
+                return Ok(Some(Verdict::Done(format!(
+                    "it stays out, since {base} has reverted it"
+                ))));
+            }
+            _ => {}
         }
         let missing = repository.missing_foundations(&self.target, work, foundations)?;
         let refusal = unwanted_foundation(&missing)
@@ -78,7 +87,6 @@ impl Edit<'_> {
         }
         if let Some(Hold::Conflict(files)) = &self.arrange(&before.series, &offered, &restored)? {
             let words = conflict_in_words(repository, &before, work, files)?;
-            let is_automatic = self.request.accepted.is_none() && self.request.repairs == 0;
             return Ok(Some(if is_automatic && self.is_due_to_base(&before, work, files)? {
                 Verdict::Refused(words)
             } else {
@@ -125,8 +133,8 @@ impl Edit<'_> {
         Ok(obstacle)
     }
 
-    /// Whether the base's new commits cause this conflict, either directly or because they have pushed other work out of the
-    /// branch. Such a conflict is repaired only when the user asks.
+    /// Whether the base's new commits cause this conflict, either directly or because they have pushed work that it builds on
+    /// out of the branch. Such a conflict is repaired only when the user asks.
     fn is_due_to_base(
         &self,
         before: &Target,
@@ -135,7 +143,9 @@ impl Edit<'_> {
     ) -> Result<bool> {
         let repository = self.repository;
         for step in before.series.held() {
-            if !repository.changed(&step.from, &step.commit, &[])?.is_disjoint(files) {
+            let is_needed = step.version_of(&work.tree_id).is_some()
+                || repository.fit(step, &work.base)? == Fit::Nothing;
+            if is_needed && !repository.changed(&step.from, &step.commit, &[])?.is_disjoint(files) {
                 return Ok(true);
             }
         }
