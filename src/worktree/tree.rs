@@ -32,7 +32,7 @@ pub(super) const BASELINE: &str = "files";
 pub(super) const ENVIRONMENT: &str = "env";
 const LOCK_POLL: Duration = Duration::from_millis(20);
 /// How long to wait for other workers' changes of the repository's worktrees and branches.
-const REPOSITORY_PATIENCE: Duration = Duration::from_secs(60);
+pub(super) const REPOSITORY_PATIENCE: Duration = Duration::from_secs(60);
 
 /// The worktrees of one store, in `<state directory>/worktrees/`.
 #[derive(Debug, Clone)]

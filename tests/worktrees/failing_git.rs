@@ -56,7 +56,7 @@ impl Repo<'_> {
     }
 
     fn references(&self) -> String {
-        self.sh("git for-each-ref --format='update %(refname) %(objectname)' refs/heads refs/leasehold/series")
+        self.sh("git for-each-ref --format='update %(refname) %(objectname)' refs/heads refs/leasehold/*series/*")
     }
 
     fn restore(&self, references: &str) {

@@ -230,6 +230,21 @@ fn verify_finds_a_branch_that_differs_from_its_record() {
 }
 
 #[test]
+fn a_crash_between_the_moves_of_the_branch_and_its_record_loses_nothing() {
+    in_repo(|repo| {
+        repo.item("x", "echo x >>a");
+        let record = "refs/leasehold/series/main";
+        let before = repo.sh(&format!("git rev-parse {record}"));
+        repo.commit("echo user >>a");
+        repo.work();
+        repo.sh(&format!("git update-ref {record} {before}"));
+        assert_eq!(repo.show("x")["work"]["reason"], "set_aside");
+        repo.item("y", "touch y");
+        assert_eq!(repo.show("x")["work"]["reason"], "set_aside");
+    });
+}
+
+#[test]
 fn init_names_the_rule_that_a_changelog_lacks() {
     in_repo(|repo| {
         repo.commit("touch CHANGELOG.md NEWS; echo 'NEWS merge=union' >.gitattributes");

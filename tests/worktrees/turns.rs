@@ -218,3 +218,21 @@ fn held_work_keeps_no_later_conflict_from_its_repair() {
         assert_eq!(repo.merged_file("a"), "a user y x");
     });
 }
+
+#[test]
+fn an_update_after_a_shared_repair_absorbs_no_other_work() {
+    in_repo(|repo| {
+        repo.repairs_with(KEEP_BOTH);
+        for name in ["x", "y"] {
+            let script = format!("echo {name} >>a; touch {name}");
+            repo.carry_out(&["agent", "claude", "--merge", "-n", name, &script]);
+        }
+        repo.commit("echo one >>a");
+        repo.work();
+        repo.carry_out(&["merge", "x"]);
+        repo.carry_out(&["discard", "y"]);
+        repo.commit("sed -i 1atwo a");
+        repo.carry_out(&["reply", "x", "--update-base", KEEP_BOTH]);
+        assert_eq!([repo.changes(MERGED), repo.merged_file("a")], ["M a A x", "a x two one"]);
+    });
+}

@@ -79,12 +79,20 @@ impl Series {
 
     /// Forgets what these commits have taken, since a rewritten base has dropped them.
     pub fn forget_commits(&mut self, is_dropped: impl Fn(&CommitId) -> bool, now: f64) {
-        for step in self.steps.iter_mut().filter(|step| !step.is_expired(now)) {
-            if step.uptake.commit().is_some_and(&is_dropped) {
-                step.uptake = Uptake::Open;
-                if matches!(step.wish, Wish::Offered | Wish::Held(_)) {
-                    step.closed_at = None;
-                }
+        let is_forgotten =
+            |step: &Step| !step.is_expired(now) && step.uptake.commit().is_some_and(&is_dropped);
+        let open = self.steps.iter().filter(|step| step.is_open() && step.wish != Wish::Replaced);
+        let open = Vec::from_iter(open.cloned());
+        for step in self.steps.iter_mut().filter(|step| is_forgotten(step)) {
+            step.uptake = Uptake::Open;
+            // It joins the other turns of its work, which may have been discarded meanwhile.
+            if let Some(other) = open.iter().rfind(|other| other.shares_work(step))
+                && step.wish != Wish::Replaced
+            {
+                step.wish = other.wish.clone();
+            }
+            if matches!(step.wish, Wish::Offered | Wish::Held(_)) {
+                step.closed_at = None;
             }
         }
     }

@@ -19,7 +19,7 @@ use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::News;
 use crate::worktree::Result;
-use crate::worktree::tree::{Merging, Tree};
+use crate::worktree::tree::{Merging, Record, Tree};
 
 /// The code that a turn takes in. A later variant includes the earlier one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,6 +41,14 @@ impl Repository {
     /// Makes the series of `target` follow its base, in memory. Returns the commit that the merged branch would move to.
     pub(super) fn follow(&self, target: &mut Target) -> Result<String> {
         Ok(derive(&mut target.series, &target.base, self, SystemClock.now())?.to_string())
+    }
+
+    /// After a repair, the branch of merged work has other results too. A plain merge of the base would keep those that were
+    /// discarded since, and make them part of the work.
+    fn least_catch_up(&self, target: &Target, record: &Record) -> Result<CatchUp> {
+        let is_merged = !target.series.steps_of(&WorkId::new(&record.tree_id)).is_empty();
+        let has_others = is_merged && !self.is_ancestor(&record.base, &target.base)?;
+        Ok(if has_others { CatchUp::Stack } else { CatchUp::Base })
     }
 }
 
@@ -64,6 +72,7 @@ impl Tree {
             return Ok(None);
         }
         let mut target = repository.target(&record.base_branch)?;
+        let kind = kind.max(repository.least_catch_up(&target, record)?);
         let commit = match kind {
             _ if is_in_clone => record.base_tip.clone(),
             _ if !repository.branches.contains_key(&record.base_branch) => {

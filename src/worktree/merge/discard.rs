@@ -68,6 +68,7 @@ impl Repository {
                     "one repair has joined it with other work".into(),
                 ));
             }
+            let _lock = self.lock();
             self.store_record(base_branch, &series, now)?;
         }
         Ok(())

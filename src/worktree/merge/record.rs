@@ -8,7 +8,7 @@ use std::fs;
 use std::io;
 use std::sync::{Mutex, PoisonError};
 
-use super::repository::{Repository, SERIES};
+use super::repository::{NEXT_SERIES, Repository, SERIES};
 use super::trailers::is_id;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::merged_branch;
@@ -65,6 +65,10 @@ impl Target {
 /// A reference with slashes would be in the way of that of a later base, such as `fix` after `fix/login`.
 pub(super) fn record_reference(base_branch: &str) -> String {
     format!("{SERIES}{}", base_branch.replace('%', "%25").replace('/', "%2F"))
+}
+
+fn next_reference(base_branch: &str) -> String {
+    record_reference(base_branch).replacen(SERIES, NEXT_SERIES, 1)
 }
 
 /// Every id in a series. A task can write to the repository, and they become arguments of git.
@@ -133,8 +137,19 @@ impl Repository {
 
     /// The series as it was last written.
     pub(super) fn stored_series(&self, base_branch: &str) -> Result<Option<Series>> {
-        let reference = record_reference(base_branch);
-        let Some(record) = self.records.get(&reference) else { return Ok(None) };
+        let tip = self.branches.get(&merged_branch(base_branch)).map(|branch| &branch.tip);
+        let Some(stored) = self.read_record(&record_reference(base_branch))? else {
+            return Ok(None);
+        };
+        if stored.tip.as_ref() == tip {
+            return Ok(Some(stored));
+        }
+        let next = self.read_record(&next_reference(base_branch))?;
+        Ok(Some(next.filter(|next| next.tip.as_ref() == tip).unwrap_or(stored)))
+    }
+
+    fn read_record(&self, reference: &str) -> Result<Option<Series>> {
+        let Some(record) = self.records.get(reference) else { return Ok(None) };
         let last_read = || LAST_READ.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((_, series)) = last_read().as_ref().filter(|(id, _)| id == record) {
             return Ok(Some(series.clone()));
@@ -155,7 +170,8 @@ impl Repository {
 
     /// Stores a series, and moves the merged branch to its tip. Fails if either has changed since this repository was opened.
     ///
-    /// The branch moves first. After a crash between the two, the next reader [adopts](Repository::adopt) its new commits.
+    /// git moves one reference after the other. So the record is first named under [`NEXT_SERIES`], where a reader finds it if only
+    /// the branch has moved. The caller must hold the repository's lock.
     pub(super) fn store(&self, base_branch: &str, series: &Series, now: f64) -> Result<()> {
         self.write(base_branch, series, series.tip.as_deref(), now)
     }
@@ -171,10 +187,14 @@ impl Repository {
         let old_tip = self.branches.get(&name).map(|branch| &*branch.tip);
         let reference = record_reference(base_branch);
         let old_record = self.records.get(&reference).map(String::as_str);
+        let next = next_reference(base_branch);
+        let old_next = self.records.get(&next).map(String::as_str);
         let mut commands = String::new();
-        for (reference, new, old) in
-            [(format!("refs/heads/{name}"), tip, old_tip), (reference, Some(&*record), old_record)]
-        {
+        for (reference, new, old) in [
+            (next, Some(&*record), old_next),
+            (format!("refs/heads/{name}"), tip, old_tip),
+            (reference, Some(&*record), old_record),
+        ] {
             // A git that was killed leaves this file.
             let _ = fs::remove_file(self.common_dir.join(format!("{reference}.lock")));
             commands += &match (new, old) {

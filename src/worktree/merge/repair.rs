@@ -79,13 +79,17 @@ impl Tree {
         let own =
             own.map(|[from, to]| Work { base: from.clone(), head: to.clone(), ..self.work() });
         let works = others.chain(held.iter().copied()).filter_map(as_work).chain(own).collect();
+        // The draft may be that of a merge with other results, whatever this attempt asks for.
+        let keeps_base = catch_up == Some(CatchUp::Base)
+            && (target.series.steps_of(&work.tree_id).is_empty()
+                || repository.is_ancestor(&onto, &target.base)?);
         let mut merging = Merging {
             works,
             onto,
             conflicts,
             files: merged.files,
             stages: merged.stages,
-            keeps_base: catch_up == Some(CatchUp::Base),
+            keeps_base,
             ..Merging::default()
         };
         if drafted.is_some() {

@@ -14,17 +14,19 @@ use tempfile::TempDir;
 use crate::domain::merge::{Work, merged_branch};
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::CommitId;
-use crate::process::disk::found;
+use crate::process::disk::{DirectoryLock, found};
 use crate::process::login::temp_dir;
 use crate::worktree::branch::{owns, rebased_branches};
 use crate::worktree::commit::with_identity;
 use crate::worktree::git::{Git, fields};
 use crate::worktree::origin::TIMEOUT;
-use crate::worktree::tree::Tree;
+use crate::worktree::tree::{REPOSITORY_PATIENCE, Tree};
 use crate::worktree::{Result, WorktreeError};
 
 /// Below it, each base has the record of its series.
 pub(super) const SERIES: &str = "refs/leasehold/series/";
+/// Below it, each base has the record that was to be stored last. It differs only if a crash has interrupted that.
+pub(super) const NEXT_SERIES: &str = "refs/leasehold/next-series/";
 const TEXT_MERGE: &str = "git merge-file %A %O %B";
 const ATTRIBUTES: &str = ".gitattributes";
 
@@ -122,7 +124,7 @@ impl Repository {
             }
         }
         let format = "--format=%(refname) %(objectname) %(tree) %(worktreepath)";
-        let listing = git.text(["for-each-ref", format, "refs/heads", SERIES])?;
+        let listing = git.text(["for-each-ref", format, "refs/heads", SERIES, NEXT_SERIES])?;
         let mut rebased = rebased_branches(&common_dir);
         let mut branches = HashMap::new();
         let mut records = HashMap::new();
@@ -151,6 +153,11 @@ impl Repository {
             files: RefCell::new(files),
             merge_directory: OnceCell::new(),
         })
+    }
+
+    /// Keeps other workers from changing its branches and records.
+    pub(super) fn lock(&self) -> Option<DirectoryLock> {
+        DirectoryLock::take(&self.common_dir, REPOSITORY_PATIENCE)
     }
 
     /// Whether git has `merge-tree --write-tree`.

@@ -62,9 +62,10 @@ impl Tree {
         let repository = Repository::of(self)?;
         let work = repository.extended(earlier)?;
         match repository.uptake_before_turn(base_branch, &work)? {
-            Some((Uptake::Part(_), _)) if role == Role::Reply => Ok(Some(CatchUp::Base)),
-            // A merge of the base could repeat the revert in the work.
-            Some((Uptake::Reverted(_), _)) if role == Role::Reply => Ok(Some(CatchUp::Stack)),
+            // Only the steps say what is left of the work. A merge of the base could also repeat a revert in it.
+            Some((Uptake::Part(_) | Uptake::Reverted(_), _)) if role == Role::Reply => {
+                Ok(Some(CatchUp::Stack))
+            }
             Some((Uptake::Taken(..), base)) => {
                 self.record.base_name = base_branch.into();
                 self.move_to(&repository, &work, base.to_string(), base.to_string()).map(|()| None)

@@ -134,6 +134,7 @@ impl Repository {
             derive(&mut target.series, &target.base, self, now)?;
             target.series.succeed(&target.offer, now);
             target.series.checked = Some(Checked::Nothing);
+            let _lock = self.lock();
             self.store(base_branch, &target.series, now)?;
         }
         Ok(Upkeep { task_ids, needs_rebuild })

@@ -130,6 +130,18 @@ fn a_rewritten_base_gets_its_dropped_steps_offered_again_without_its_old_commits
 }
 
 #[test]
+fn a_turn_that_the_base_drops_follows_the_discard_of_its_work() {
+    let mut world = World::new("");
+    let start = world.base.clone();
+    world.add("a", "one=1");
+    world.take(&world.tip(), Some(""));
+    world.add("a", "two=2");
+    world.discard("a");
+    world.base = start;
+    assert_eq!(world.standings(), "a:out a:out");
+}
+
+#[test]
 fn a_conflict_holds_all_turns_of_its_work_and_ends_with_its_cause() {
     let mut world = World::new("log=0");
     world.add("a", "a=1");

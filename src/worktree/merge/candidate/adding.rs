@@ -39,10 +39,8 @@ impl Edit<'_> {
         match repository.uptake(&self.target, work)? {
             Uptake::Taken(..) => return Ok(Some(Verdict::Done(format!("already in {base}")))),
             // A reply has changed nothing, as after a mere question.
-            Uptake::Reverted(_) if is_automatic => {
-                return Ok(Some(Verdict::Done(format!(
-                    "it stays out, since {base} has reverted it"
-                ))));
+            Uptake::Part(_) | Uptake::Reverted(_) if is_automatic => {
+                return Ok(Some(Verdict::Done("it stays out, since it has not changed".into())));
             }
             _ => {}
         }
