@@ -316,14 +316,17 @@ impl Repository {
         files: &BTreeSet<String>,
     ) -> Result<Vec<Change>> {
         let now = SystemClock.now();
+        let steps = &target.series.steps;
+        let is_present =
+            |step: &&Step| step.is_offered() || changes.iter().any(|[_, to]| *to == step.commit);
+        let present = Vec::from_iter(steps.iter().filter(is_present));
+        // Replaced steps count too, since a change may have started from an earlier version of that work.
         let is_absent = |step: &&Step| {
-            !step.is_offered()
-                && !step.is_taken()
+            !step.is_taken()
                 && !step.is_expired(now)
-                && step.wish != Wish::Replaced
-                && changes.iter().all(|[_, to]| *to != step.commit)
+                && !present.iter().any(|other| other.shares_work(step))
         };
-        let absent = Vec::from_iter(target.series.steps.iter().filter(is_absent));
+        let absent = Vec::from_iter(steps.iter().filter(is_absent));
         let deltas = self.deltas(&Vec::from_iter(absent.iter().map(|step| &step.own)))?;
         let mut changes = changes.to_vec();
         for (step, delta) in absent.into_iter().zip(deltas).rev() {
