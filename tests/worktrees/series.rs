@@ -56,6 +56,9 @@ fn verify_runs_the_due_check_and_no_agent() {
         assert_has(repo.run(&["report", "--json"]), "the last try has failed, since main fails");
 
         repo.run(&["pause", "--all"]);
+        let rebuilds =
+            "SELECT id AS value FROM schedule_runs WHERE action_args LIKE '%is_rebuild%'";
+        assert_eq!(repo.bench.texts(rebuilds).len(), 2);
         repo.commit("touch lib");
         assert_has(repo.says(1, &["diff", "--merged", "--verify"]), "does not start");
     });

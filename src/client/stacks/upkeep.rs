@@ -23,6 +23,11 @@ struct Base {
 }
 
 impl Base {
+    async fn tips(&self) -> Result<String, WorktreeError> {
+        let Base { repository, branch } = self.clone();
+        Ok(off_thread(move || Tips::read(&repository, &branch)).await??.listing)
+    }
+
     async fn upkeep(&self) -> Result<Upkeep, WorktreeError> {
         let branch = self.branch.clone();
         in_repository(&self.repository, move |it| it.upkeep(&branch)).await
@@ -67,8 +72,7 @@ impl Queue {
         results: Vec<Watched>,
     ) -> Result<bool, Error> {
         let found = async {
-            let Base { repository, branch } = base.clone();
-            let tips = off_thread(move || Tips::read(&repository, &branch)).await??.listing;
+            let tips = base.tips().await?;
             if results.iter().all(|it| it.examined_tips.as_ref() == Some(&tips)) {
                 return Ok(None);
             }
@@ -103,8 +107,8 @@ impl Queue {
         Ok(id.is_some())
     }
 
-    /// Queues the rebuild that a merged branch needs, also if the last one has failed. Returns the id of the task to wait for, which
-    /// may be a merge that is in the queue already, and whether it is a rebuild. `None` if the branch needs neither.
+    /// Queues the rebuild that a merged branch needs, also if the last one has failed. Returns the id of the task to wait for, and
+    /// whether it is new. A task that was in the queue already may have seen an older base. `None` if there is nothing to wait for.
     pub(crate) async fn request_rebuild(
         &self,
         branch: &MergedBranch,
@@ -116,19 +120,23 @@ impl Queue {
         if let Some(merge) =
             pending.into_iter().find(|it| it.limit == limit && it.request.is_some())
         {
-            return Ok(Some((merge.task_id, merge.is_rebuild)));
+            return Ok(Some((merge.task_id, false)));
         }
         let unreadable = |error: WorktreeError| InvalidArgument {
             what: "the merged branch",
             given: format!("rebuilt, since its repository cannot be read: {error}"),
             rule: "try again",
         };
+        let tips = base.tips().await.map_err(unreadable)?;
         let upkeep = base.upkeep().await.map_err(unreadable)?;
         if !upkeep.needs_rebuild {
             return Ok(None);
         }
         let mut renewed = Renewed::default();
         let submit = self.rebuild_task(&upkeep, &mut renewed).await?;
+        // Otherwise a worker would repeat this rebuild if it fails.
+        let offered = upkeep.task_ids.iter().map(ToString::to_string).collect();
+        self.write(Examine { limit, tips, offered, gone: Vec::new(), rebuild: None }).await?;
         let id = submit.id.clone();
         let stored =
             self.insert(vec![SubmitMerge { submit, failed: None, new_base: None }], &[&id]).await;

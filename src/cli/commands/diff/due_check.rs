@@ -29,7 +29,7 @@ pub(super) async fn run(
     let mut own_worker = None;
     let mut refusal = None;
     let mut is_announced = false;
-    while let Some((id, is_rebuild)) = queue.request_rebuild(branch).await? {
+    while let Some((id, is_new)) = queue.request_rebuild(branch).await? {
         if !std::mem::replace(&mut is_announced, true) {
             failure::say(&format!(
                 "checking {} with the newest {}",
@@ -46,7 +46,7 @@ pub(super) async fn run(
         let task = wait_for(&queue, &id).await?;
         let why = match task {
             None => format!("its check does not start; `leasehold why {id:.8}` explains that"),
-            Some(task) if is_rebuild && task.state() != Some(Status::Completed) => {
+            Some(task) if is_new && task.state() != Some(Status::Completed) => {
                 let why = ending_in_words(&task).unwrap_or_else(|| task.status.clone());
                 format!("{why}; `leasehold log {id:.8}` shows the output")
             }
