@@ -1,5 +1,7 @@
 //! Work with several turns, and other results between them.
 
+mod random;
+
 use super::merging::KEEP_BOTH;
 use super::support::{MERGED, Repo, assert_has, in_repo};
 
