@@ -200,6 +200,21 @@ fn reverted_work_returns_whole_and_for_free() {
 }
 
 #[test]
+fn a_discarded_turn_returns_after_the_reverted_one_that_it_edits() {
+    in_repo(|repo| {
+        repo.with_identity();
+        repo.carry_out(&["agent", "claude", "--merge", "-n", "x", "seq 9 >one"]);
+        repo.sh(&format!("git merge -q --squash {MERGED}; git commit -qm night"));
+        repo.carry_out(&["reply", "x", "sed -i s/9/nine/ one; touch two"]);
+        repo.carry_out(&["discard", "x"]);
+        repo.sh("git revert --no-edit HEAD");
+        repo.carry_out(&["merge", "x"]);
+        assert_eq!(repo.merged_file("one"), "1 2 3 4 5 6 7 8 nine");
+        assert_eq!((&*repo.files_in_diff("x"), repo.agent_runs()), ("one two", 2));
+    });
+}
+
+#[test]
 fn held_work_keeps_no_later_conflict_from_its_repair() {
     in_repo(|repo| {
         repo.repairs_with(KEEP_BOTH);

@@ -371,11 +371,12 @@ impl Pending {
         let change = [step.from.clone(), step.commit.clone()];
         match (&step.uptake, &step.wish) {
             (Uptake::Taken(..), _) | (Uptake::Open, Wish::Offered) => {}
-            (Uptake::Open, _) => {
+            (Uptake::Open, _) if self.again.is_empty() => {
                 self.restored.push(step.id);
                 self.changes.push(change);
             }
-            (Uptake::Part(_) | Uptake::Reverted(_), _) => {
+            // Once a turn needs a new step, the later ones cannot return to their old places before it.
+            _ => {
                 self.replace(step);
                 self.add_again(change);
             }

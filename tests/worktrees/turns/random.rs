@@ -121,7 +121,12 @@ impl User<'_> {
 
 #[test]
 fn no_turn_is_lost_and_none_leaks() {
-    for seed in 1..=testkit::repeats(12) as u64 {
+    let seeds = match std::env::var("TURNS_SEED") {
+        Ok(seed) => seed.parse().unwrap()..=seed.parse().unwrap(),
+        Err(_) => 1..=testkit::repeats(12) as u64,
+    };
+    for seed in seeds {
+        println!("TURNS_SEED={seed} repeats this");
         in_repo(|repo| {
             repo.with_identity();
             repo.repairs_with(KEEP_BOTH);
