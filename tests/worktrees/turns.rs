@@ -211,6 +211,9 @@ fn a_discarded_turn_returns_after_the_reverted_one_that_it_edits() {
         repo.carry_out(&["merge", "x"]);
         assert_eq!(repo.merged_file("one"), "1 2 3 4 5 6 7 8 nine");
         assert_eq!((&*repo.files_in_diff("x"), repo.agent_runs()), ("one two", 2));
+
+        repo.carry_out(&["reply", "x", "--update-base", "touch three"]);
+        assert_eq!(repo.changes(MERGED), "A one A three A two");
     });
 }
 

@@ -14,7 +14,7 @@ use super::record::Target;
 use super::repository::Repository;
 use crate::clock::{Clock, SystemClock};
 use crate::domain::merge::Work;
-use crate::domain::series::{Step, derive};
+use crate::domain::series::{Step, Wish, derive};
 use crate::domain::title::TASK_TRAILER;
 use crate::domain::work::ids::{CommitId, WorkId};
 use crate::domain::worktree::News;
@@ -43,12 +43,15 @@ impl Repository {
         Ok(derive(&mut target.series, &target.base, self, SystemClock.now())?.to_string())
     }
 
-    /// After a repair, the branch of merged work has other results too. A plain merge of the base would keep those that were
-    /// discarded since, and make them part of the work.
+    /// After a repair or a revert, the branch of merged work is no longer its base plus its steps. A plain merge of the base could
+    /// then make other results a part of the work, or repeat the revert in it.
     fn least_catch_up(&self, target: &Target, record: &Record) -> Result<CatchUp> {
-        let is_merged = !target.series.steps_of(&WorkId::new(&record.tree_id)).is_empty();
-        let has_others = is_merged && !self.is_ancestor(&record.base, &target.base)?;
-        Ok(if has_others { CatchUp::Stack } else { CatchUp::Base })
+        let work = WorkId::new(&record.tree_id);
+        let steps = target.series.steps.iter().filter(|step| step.version_of(&work).is_some());
+        let steps = Vec::from_iter(steps);
+        let differs = steps.iter().any(|step| step.wish == Wish::Replaced)
+            || !steps.is_empty() && !self.is_ancestor(&record.base, &target.base)?;
+        Ok(if differs { CatchUp::Stack } else { CatchUp::Base })
     }
 }
 
