@@ -81,15 +81,17 @@ impl Series {
     pub fn forget_commits(&mut self, is_dropped: impl Fn(&CommitId) -> bool, now: f64) {
         let is_forgotten =
             |step: &Step| !step.is_expired(now) && step.uptake.commit().is_some_and(&is_dropped);
-        let open = self.steps.iter().filter(|step| step.is_open() && step.wish != Wish::Replaced);
-        let open = Vec::from_iter(open.cloned());
+        let is_untaken =
+            |step: &&Step| !step.is_taken() && !is_forgotten(step) && step.wish != Wish::Replaced;
+        let untaken = Vec::from_iter(self.steps.iter().filter(is_untaken).cloned());
         for step in self.steps.iter_mut().filter(|step| is_forgotten(step)) {
             step.uptake = Uptake::Open;
-            // It joins the other turns of its work, which may have been discarded meanwhile.
-            if let Some(other) = open.iter().rfind(|other| other.shares_work(step))
+            // It joins the other turns of its work, which may have been discarded or reverted meanwhile.
+            if let Some(other) = untaken.iter().rfind(|other| other.shares_work(step))
                 && step.wish != Wish::Replaced
             {
                 step.wish = other.wish.clone();
+                step.uptake = other.uptake.clone();
             }
             if matches!(step.wish, Wish::Offered | Wish::Held(_)) {
                 step.closed_at = None;

@@ -91,6 +91,12 @@ fn a_revert_of_an_earlier_turn_takes_the_later_ones_off_the_branch() {
     world.take(&request, Some(""));
     world.change("one=");
     assert_eq!((&*world.standings(), &*world.branch()), ("a:reverted a:reverted", ""));
+
+    let reverted = world.base.clone();
+    world.change("one=1");
+    assert_eq!(world.standings(), "a:taken a:reverted");
+    world.base = reverted;
+    assert_eq!(world.standings(), "a:reverted a:reverted");
 }
 
 #[test]
