@@ -74,7 +74,7 @@ fn a_night_needs_only_git_and_sh_and_leaves_nothing() {
     let masks = [
         (r"kill -9 \d+", "kill -9 PID"),
         (r"Since [^,]*: ", "Since TIME: "),
-        (r"\d+ (ms|s)\b", "TIME"),
+        (r"<?\d+ (ms|s)\b", "TIME"),
         (r"(?s)· in\s+/.*/shop", "· in SHOP"),
         // The three proven results are merged in any order.
         (r"✓ todo\.[145] .*  its", "✓ ITEM  its"),
