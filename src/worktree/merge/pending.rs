@@ -336,8 +336,15 @@ impl Repository {
             for [from, to] in &mut changes {
                 let before = self.apply_exactly(from, &step.commit, &step.from)?;
                 let after = self.apply_exactly(to, &step.commit, &step.from)?;
-                // Otherwise the change has not started from those lines, or has edited them.
-                if before.is_clean && after.is_clean && before.files != self.files_of(from)? {
+                // The change may not have started from those lines, or may have edited them.
+                if !before.is_clean || !after.is_clean || before.files == self.files_of(from)? {
+                    continue;
+                }
+                // If only one end has lost a line, the change would add that line.
+                let spans = [self.span(from, to)?, self.span(&before.files, &after.files)?];
+                if let [old, new] = &self.deltas(&spans.each_ref())?[..]
+                    && old == new
+                {
                     *from =
                         CommitId::new(self.commit(&before.files, &[from], "Base of a change")?);
                     *to = CommitId::new(self.commit(&after.files, &[from], "A change")?);

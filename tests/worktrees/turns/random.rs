@@ -8,6 +8,8 @@ use crate::worktrees::merging::KEEP_BOTH;
 use crate::worktrees::support::{MERGED, Repo, in_repo};
 
 const PULL_REQUEST: &str = "refs/remotes/origin/night";
+/// Seeds that have found a fault.
+const FORMER_FAILURES: [u64; 5] = [11, 21, 22, 26, 30];
 const NAMES: [&str; 4] = ["p", "q", "r", "s"];
 const MODES: [&[&str]; 3] = [&["--stack"], &["--merge", "--squash"], &["--merge", "--no-squash"]];
 
@@ -122,8 +124,8 @@ impl User<'_> {
 #[test]
 fn no_turn_is_lost_and_none_leaks() {
     let seeds = match std::env::var("TURNS_SEED") {
-        Ok(seed) => seed.parse().unwrap()..=seed.parse().unwrap(),
-        Err(_) => 1..=testkit::repeats(12) as u64,
+        Ok(seed) => vec![seed.parse().unwrap()],
+        Err(_) => (1..=testkit::repeats(8) as u64).chain(FORMER_FAILURES).collect(),
     };
     for seed in seeds {
         println!("TURNS_SEED={seed} repeats this");
