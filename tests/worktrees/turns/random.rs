@@ -89,6 +89,16 @@ impl User<'_> {
             .map(|command| self.repo.sh(&command).lines().map(Into::into).collect())
     }
 
+    /// Whether one repair has joined the work with another, so that both have one diff.
+    fn is_joined(&self, name: &str) -> bool {
+        let record = self.repo.sh("git show refs/leasehold/series/main:series.json");
+        let series: serde_json::Value = serde_json::from_str(&record).unwrap();
+        series["steps"].as_array().unwrap().iter().any(|step| {
+            let results = step["results"].as_array().unwrap();
+            results.len() > 1 && results.iter().any(|result| result["name"] == name)
+        })
+    }
+
     /// Compares what `git merge` would bring with the state and the diff of each piece of work.
     fn look(&self) {
         // No worker watches a branch that was taken as a whole, so its rebuild may still be due.
@@ -112,7 +122,7 @@ impl User<'_> {
                     assert!(!files.contains(file) && !has_line, "{file} has leaked: {work}");
                 }
             }
-            if state == "ready" {
+            if state == "ready" && !self.is_joined(name) {
                 let diff = self.repo.run(&["diff", name, "--name-only"]);
                 let shown = BTreeSet::from_iter(diff.lines().filter(|path| *path != "a"));
                 assert_eq!(shown, open.iter().map(|turn| &*turn.file).collect(), "{work}");
