@@ -17,6 +17,9 @@ pub(crate) const COMMIT: &str = "git -c user.name=t -c user.email=t@example.com 
 
 pub(crate) const MERGED: &str = "leasehold-merged/main";
 
+/// Where the user has pushed the merged branch.
+pub(crate) const PULL_REQUEST: &str = "refs/remotes/origin/night";
+
 pub(crate) struct Repo<'a> {
     pub(crate) bench: &'a Bench,
     pub(crate) root: PathBuf,

@@ -3,7 +3,7 @@
 mod random;
 
 use super::merging::KEEP_BOTH;
-use super::support::{MERGED, Repo, assert_has, in_repo};
+use super::support::{MERGED, PULL_REQUEST, Repo, assert_has, in_repo};
 
 impl Repo<'_> {
     /// Runs a command, and the work that it queues.
@@ -92,7 +92,7 @@ fn a_turn_that_was_squashed_leaves_the_diff_and_outlasts_a_discard() {
                 "x",
                 "seq 9 >one; seq 20 29 >debug",
             ]);
-            repo.sh(&format!("git update-ref refs/remotes/origin/night {MERGED}"));
+            repo.sh(&format!("git update-ref {PULL_REQUEST} {MERGED}"));
             repo.carry_out(&["reply", "x", "rm debug"]);
             repo.sh(
                 "git merge -q --squash origin/night; touch user; git add .; git commit -qm night",
@@ -127,7 +127,7 @@ fn a_reply_keeps_every_turn_after_a_restore_or_a_reset() {
     in_repo(|repo| {
         repo.with_identity();
         repo.interleave(&[]);
-        repo.sh(&format!("git update-ref refs/remotes/origin/night {MERGED}"));
+        repo.sh(&format!("git update-ref {PULL_REQUEST} {MERGED}"));
         repo.carry_out(&["discard", "x"]);
         repo.carry_out(&["merge", "x"]);
         repo.carry_out(&["reply", "x", "touch three"]);
@@ -185,7 +185,7 @@ fn reverted_work_returns_whole_and_for_free() {
         in_repo(|repo| {
             repo.with_identity();
             repo.carry_out(&["agent", "claude", "--merge", "-n", "x", "seq 9 >one"]);
-            repo.sh(&format!("git update-ref refs/remotes/origin/night {MERGED}"));
+            repo.sh(&format!("git update-ref {PULL_REQUEST} {MERGED}"));
             repo.carry_out(&["reply", "x", "sed -i s/9/nine/ one"]);
             repo.sh("git merge -q --squash origin/night; git commit -qm night; git revert HEAD --no-edit");
             repo.commit("touch user");

@@ -12,7 +12,7 @@ use testkit::bench::on_sqlite;
 
 use super::merging::KEEP_BOTH;
 use super::states::ends_with;
-use super::support::{MERGED, Repo};
+use super::support::{MERGED, PULL_REQUEST, Repo};
 use super::views::{items, text};
 use crate::serve::client::Server;
 
@@ -22,7 +22,6 @@ const CHECK: &str = "(export GIT_INDEX_FILE=~/index-$$; git add -A; git write-tr
 const DROP_REMOVED: &str = "for n in $(grep '[0-9]' a); do test -e f$n || sed -i /^$n$/d a; done";
 
 const STACK: &str = "stack";
-const PULL_REQUEST: &str = "refs/remotes/origin/night";
 
 struct Dice(TestRunner);
 

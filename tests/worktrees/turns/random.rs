@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use testkit::random::Chance;
 
 use crate::worktrees::merging::KEEP_BOTH;
-use crate::worktrees::support::{MERGED, Repo, in_repo};
+use crate::worktrees::support::{MERGED, PULL_REQUEST, Repo, in_repo};
 
-const PULL_REQUEST: &str = "refs/remotes/origin/night";
 /// Seeds that have found a fault.
 const FORMER_FAILURES: [u64; 5] = [11, 21, 22, 26, 30];
 const NAMES: [&str; 4] = ["p", "q", "r", "s"];
@@ -105,6 +104,7 @@ impl User<'_> {
         self.repo.program(&["diff", "--merged", "--verify"]).output().unwrap();
         self.repo.run(&["verify"]);
         let [base_files, base_lines] = self.contents("main");
+        // A branch that the report does not list may still have commits that the base has dropped.
         let is_offered = self.repo.run(&["report"]).contains("together");
         let [files, lines] = self.contents(if is_offered { MERGED } else { "main" });
         assert!(files.is_superset(&base_files) && lines.is_superset(&base_lines));
